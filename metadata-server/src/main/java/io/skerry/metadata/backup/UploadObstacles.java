@@ -10,7 +10,7 @@ import java.util.Optional;
 public record UploadObstacles(RootGroupCache rootCache, HeartbeatTracker heartbeats) {
   /// Returns the reason if no worker can write to the store.
   Optional<String> find(int store) {
-    if (!rootCache.current().hasLiveWorker()) {
+    if (!rootCache.current().topology().hasLiveWorker()) {
       return Optional.of("no worker is running to upload the data; see skerry node list");
     }
     Optional<String> obstacle = Optional.empty();

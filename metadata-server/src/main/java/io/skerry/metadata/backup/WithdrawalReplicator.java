@@ -149,7 +149,7 @@ public final class WithdrawalReplicator {
       RootGroupSnapshot rows = rootCache.current();
       WithdrawalCopy copy = replayed.orElseThrow().copy();
       if (mayWrite(rows) && !copy.endsAt(root.read(WithdrawalLog::head))) {
-        copy.append(root, keys.activeMasterKey(rows.macSecrets()));
+        copy.append(root, keys.activeMasterKey(rows.keys().macSecrets()));
       }
     }
 

@@ -114,7 +114,8 @@ public record ExportResolver(RootGroupSnapshot rows, GroupReader groups) {
   }
 
   private Optional<Directory> follow(ReadBuckets.Bucket bucket, BucketName.Export export) {
-    boolean unchecked = export.privileged() || rows.isDeletedUid(bucket.inode().ownership().uid());
+    boolean unchecked =
+        export.privileged() || rows.accounts().isDeletedUid(bucket.inode().ownership().uid());
     Caller caller = unchecked ? Caller.SERVICE : owner(bucket);
     InodeId id = new InodeId(export.directory());
     return namespace(export.namespace())
@@ -136,7 +137,8 @@ public record ExportResolver(RootGroupSnapshot rows, GroupReader groups) {
     return owner.uid() == 0
         ? Caller.SERVICE
         : rows.caller(
-            rows.userByUid(owner.uid())
+            rows.accounts()
+                .userByUid(owner.uid())
                 .orElseGet(() -> new User("", owner.uid(), owner.gid(), List.of())));
   }
 }

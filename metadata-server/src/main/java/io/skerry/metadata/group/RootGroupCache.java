@@ -94,7 +94,11 @@ public final class RootGroupCache {
   /// Returns the time left in a node's maintenance window, during which it is not marked out.
   public Duration remainingMaintenance(int node) {
     long now = clock.millis();
-    return current().node(node).map(known -> known.remainingMaintenance(now)).orElse(Duration.ZERO);
+    return current()
+        .topology()
+        .node(node)
+        .map(known -> known.remainingMaintenance(now))
+        .orElse(Duration.ZERO);
   }
 
   /// Returns the remaining pause of a background job, or zero if it is not paused.

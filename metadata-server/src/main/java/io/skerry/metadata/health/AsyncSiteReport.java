@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /// Reports on asynchronous sites from this server's metadata replicas. Thread-safe.
 public final class AsyncSiteReport {
@@ -48,7 +50,7 @@ public final class AsyncSiteReport {
   /// Returns the asynchronous sites by namespace name.
   public synchronized Map<String, List<AsyncSiteStatus>> byNamespace(RootGroupSnapshot root) {
     long startNanos = System.nanoTime();
-    if (startNanos - reuseUntilNanos < 0 && root.mapVersion() == lastMapVersion) {
+    if (startNanos - reuseUntilNanos < 0 && root.topology().mapVersion() == lastMapVersion) {
       return last;
     }
     Map<String, List<AsyncSiteStatus>> all = new TreeMap<>();
@@ -63,9 +65,36 @@ public final class AsyncSiteReport {
     }
     long elapsed = System.nanoTime() - startNanos;
     reuseUntilNanos = startNanos + (elapsed > SLOW_NANOS ? REUSE_FACTOR * elapsed : 0);
-    lastMapVersion = root.mapVersion();
+    lastMapVersion = root.topology().mapVersion();
     last = Collections.unmodifiableMap(all);
     return last;
+  }
+
+  Stream<HealthNotice> activities(RootGroupSnapshot root) {
+    return describe(root, AsyncSiteReport::backlog);
+  }
+
+  Stream<HealthNotice> warnings(RootGroupSnapshot root) {
+    return describe(root, (_, site) -> site.warnings().stream());
+  }
+
+  private static Stream<HealthNotice> backlog(Subject namespace, AsyncSiteStatus site) {
+    return Stream.of(
+        new HealthNotice(
+            NoticeCode.ASYNC_SITE_BACKLOG,
+            namespace,
+            "async site " + site.site() + ", " + site.summary()));
+  }
+
+  /// Returns the notices about all asynchronous sites, each preceded by its namespace.
+  private Stream<HealthNotice> describe(
+      RootGroupSnapshot root, BiFunction<Subject, AsyncSiteStatus, Stream<HealthNotice>> notices) {
+    return byNamespace(root).entrySet().stream()
+        .flatMap(it ->
+            it.getValue().stream()
+                .flatMap(site -> notices.apply(Subject.namespace(it.getKey()), site)))
+        .map(it ->
+            new HealthNotice(it.code(), it.subject(), it.subject() + ": " + it.description()));
   }
 
   /// Returns the asynchronous sites of one namespace, given the state of its metadata group.
@@ -101,8 +130,8 @@ public final class AsyncSiteReport {
   private static Optional<HealthNotice> commitWarning(
       RootGroupSnapshot root, Namespace namespace, String site) {
     List<String> voterSites =
-        root.peersIncludingRemoved().stream()
-            .filter(root.metadataGroup(namespace.group())::isVoter)
+        root.topology().peersIncludingRemoved().stream()
+            .filter(root.topology().metadataGroup(namespace.group())::isVoter)
             .map(peer -> peer.location().site())
             .toList();
     if (!voterSites.contains(site)) {

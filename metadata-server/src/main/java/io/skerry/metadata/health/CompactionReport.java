@@ -61,7 +61,7 @@ public final class CompactionReport {
     boolean significant =
         ranges.size() >= RANGE_THRESHOLD
             || ranges.stream().anyMatch(range -> range.newExtents() >= EXTENT_THRESHOLD);
-    return snapshot.hasLiveWorker() || !significant
+    return snapshot.topology().hasLiveWorker() || !significant
         ? Optional.empty()
         : Optional.of(
             new HealthProblem(

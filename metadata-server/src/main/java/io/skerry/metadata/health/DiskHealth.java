@@ -24,7 +24,9 @@ import java.util.stream.Collectors;
 /// Reports the disks that storage nodes are draining, filling or rebuilding.
 record DiskHealth(LocalGroups groups, RootGroupSnapshot snapshot, HeartbeatTracker heartbeats) {
   private List<Node> nodes() {
-    return snapshot.nodes().stream().filter(it -> it.up() && !disks(it).all().isEmpty()).toList();
+    return snapshot.topology().nodes().stream()
+        .filter(it -> it.up() && !disks(it).all().isEmpty())
+        .toList();
   }
 
   private NodeDisks disks(Node node) {
@@ -62,7 +64,7 @@ record DiskHealth(LocalGroups groups, RootGroupSnapshot snapshot, HeartbeatTrack
             + " no longer lists it";
     if (OverflowPlanner.overflows(disks.storedBytes(), disks.usableBytes())) {
       boolean moving =
-          snapshot.placementGroups().stream()
+          snapshot.topology().placementGroups().stream()
               .flatMap(group -> group.member(node.id()).stream())
               .anyMatch(member -> !member.acceptsWrites());
       action += ", which lack space for all; ";
@@ -112,7 +114,7 @@ record DiskHealth(LocalGroups groups, RootGroupSnapshot snapshot, HeartbeatTrack
   private long lostReplicas(RepairState state, Node node, boolean differs) {
     long missing = 0;
     long expected = 0;
-    for (PlacementGroup group : snapshot.placementGroups()) {
+    for (PlacementGroup group : snapshot.topology().placementGroups()) {
       if (group.member(node.id()).filter(it -> it.state() != State.BACKFILLING).isPresent()) {
         missing += state.countMissing(node.id(), group.id());
         expected += state.groups().stream().mapToLong(it -> it.total(group.id()).chunks()).sum();

@@ -43,7 +43,7 @@ public final class ErasureCodingReport {
       Namespace.Policy policy = namespace.policy();
       Stripes.Kind kind =
           Stripes.Kind.of(policy.erasureRule().orElseThrow().scheme(), policy.sites());
-      if (Stripes.asGroups(snapshot.placementGroups(), kind).isEmpty()) {
+      if (Stripes.asGroups(snapshot.topology().placementGroups(), kind).isEmpty()) {
         problems.add(
             new HealthProblem(
                 ProblemCode.ERASURE_CODING_NEEDS_NODES,
@@ -55,7 +55,7 @@ public final class ErasureCodingReport {
                         "skerry namespace set %s erasure-coding=none", namespace.name())));
       }
     }
-    if (!codedNamespaces.isEmpty() && !snapshot.hasLiveWorker()) {
+    if (!codedNamespaces.isEmpty() && !snapshot.topology().hasLiveWorker()) {
       problems.add(
           new HealthProblem(
               ProblemCode.ERASURE_CODING_NEEDS_WORKER,
@@ -82,7 +82,9 @@ public final class ErasureCodingReport {
   private String tooFewNodes(Stripes.Kind kind) {
     SiteReplicas shares = kind.shardsPerSite();
     List<Node> up =
-        snapshot.nodes().stream().filter(node -> node.acceptsData() && node.up()).toList();
+        snapshot.topology().nodes().stream()
+            .filter(node -> node.acceptsData() && node.up())
+            .toList();
     String requirement =
         "erasure coding requires %d storage nodes, one per shard".formatted(kind.shards());
     if (shares.isUnconstrained()) {
@@ -98,7 +100,8 @@ public final class ErasureCodingReport {
 
   /// Returns informational messages that do not affect the health status.
   public List<HealthNotice> activities() {
-    List<List<PlacementGroup>> stripes = List.copyOf(Stripes.of(snapshot.placementGroups()));
+    List<List<PlacementGroup>> stripes =
+        List.copyOf(Stripes.of(snapshot.topology().placementGroups()));
     List<HealthNotice> lines = new ArrayList<>();
     List<Integer> closed = ids(stripes.stream().filter(stripe -> stripe.getFirst().closed()));
     if (!closed.isEmpty()) {
@@ -131,7 +134,9 @@ public final class ErasureCodingReport {
       return false; // the parity count is no longer known
     }
     SiteReplicas perSite =
-        snapshot.sitesOf(stripe.stream().flatMap(it -> it.writers().stream().limit(1)).toList());
+        snapshot
+            .topology()
+            .sitesOf(stripe.stream().flatMap(it -> it.writers().stream().limit(1)).toList());
     int parity = parity(stripe);
     return perSite.names().size() > 1
         && perSite.names().stream().anyMatch(it -> perSite.replicasAt(it) > parity);
@@ -143,7 +148,7 @@ public final class ErasureCodingReport {
 
   private List<Subject> groupsOf(List<Integer> stripes) {
     return RepairReport.subjects(
-        snapshot.placementGroups().stream()
+        snapshot.topology().placementGroups().stream()
             .filter(group -> group.isStriped() && stripes.contains(group.stripe()))
             .toList());
   }
@@ -158,7 +163,7 @@ public final class ErasureCodingReport {
   /// Returns the stripes with no redundancy left.
   private List<Integer> stripesAtRisk() {
     return ids(
-        Stripes.of(snapshot.placementGroups()).stream()
+        Stripes.of(snapshot.topology().placementGroups()).stream()
             .filter(stripe ->
                 stripe.stream().filter(group -> !isReadable(group)).count() >= parity(stripe)));
   }
@@ -168,7 +173,7 @@ public final class ErasureCodingReport {
         .filter(member ->
             member.state() != PlacementGroup.State.BACKFILLING
                 && member.state() != PlacementGroup.State.SURPLUS)
-        .anyMatch(member -> snapshot.isUp(member.node()));
+        .anyMatch(member -> snapshot.topology().isUp(member.node()));
   }
 
   /// Returns the number of shard losses a stripe tolerates. If namespaces with different schemes of

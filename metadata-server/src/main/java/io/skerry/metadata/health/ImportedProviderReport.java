@@ -20,7 +20,7 @@ final class ImportedProviderReport {
   private ImportedProviderReport() {}
 
   static Optional<HealthNotice> warning(RootGroupSnapshot rows, LocalGroups groups) {
-    if (rows.importedProviderAccounts().isEmpty()) {
+    if (rows.accounts().importedProviderAccounts().isEmpty()) {
       return Optional.empty();
     }
     Set<Integer> receiving =
@@ -29,9 +29,9 @@ final class ImportedProviderReport {
             .map(Namespace::id)
             .collect(Collectors.toSet());
     List<ImportedProviderAccount> unconfirmed =
-        rows.importedProviderAccounts().stream()
+        rows.accounts().importedProviderAccounts().stream()
             .filter(it -> it.standing() == ProviderAccount.Standing.ADMITTED)
-            .filter(it -> rows.providerAccount(it.user()).isEmpty())
+            .filter(it -> rows.accounts().providerAccount(it.user()).isEmpty())
             .filter(it -> it.sources().keySet().stream().noneMatch(receiving::contains))
             .toList();
     if (unconfirmed.isEmpty()) {
@@ -39,7 +39,7 @@ final class ImportedProviderReport {
     }
     String issuer = unconfirmed.getFirst().person().issuer();
     boolean configured =
-        rows.provider().filter(it -> it.settings().issuer().equals(issuer)).isPresent();
+        rows.accounts().provider().filter(it -> it.settings().issuer().equals(issuer)).isPresent();
     return Optional.of(
         new HealthNotice(
             NoticeCode.PROVIDER_ACCOUNTS_UNCONFIRMED,

@@ -98,7 +98,7 @@ final class InconsistencyReport {
   }
 
   private String nodeName(int node) {
-    return rows.node(node).map(Node::name).orElse("ID " + node);
+    return rows.topology().node(node).map(Node::name).orElse("ID " + node);
   }
 
   private void addProblems(
@@ -126,7 +126,7 @@ final class InconsistencyReport {
     }
     List<Inconsistency> unverified =
         inconsistencies.stream()
-            .filter(row -> row.isUnverified() && rows.isUp(row.node()))
+            .filter(row -> row.isUnverified() && rows.topology().isUp(row.node()))
             .toList();
     if (!unverified.isEmpty()) {
       problems.add(

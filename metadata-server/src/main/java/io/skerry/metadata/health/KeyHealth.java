@@ -44,6 +44,7 @@ final class KeyHealth {
     }
     Optional<String> missingKey =
         snapshot
+            .keys()
             .masterKey()
             .map(ActiveMasterKey::name)
             .filter(

@@ -97,7 +97,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
     List<HealthNotice> lines = new ArrayList<>();
     links.forEach((name, own) -> {
       for (Mirror link : own) {
-        AccessExchange exchange = snapshot.accessExchange(link.namespace(), link.id());
+        AccessExchange exchange = snapshot.accounts().accessExchange(link.namespace(), link.id());
         long recent =
             exchange.notices().stream()
                 .filter(it -> nowMillis - it.atMillis() < IMPORT_WARNING_MILLIS)

@@ -53,7 +53,7 @@ final class PeerHealth {
       }
     }
     addLinkProblems(servers, problems);
-    addVoterCountProblem(snapshot.peersIncludingRemoved(), problems);
+    addVoterCountProblem(snapshot.topology().peersIncludingRemoved(), problems);
   }
 
   private void addLinkProblems(List<HeartbeatTracker.Voter> servers, List<HealthProblem> problems) {
@@ -97,7 +97,8 @@ final class PeerHealth {
       return "continuing with %d voter(s); quorum is %d of %d"
           .formatted(up, voterCount / 2 + 1, voterCount);
     }
-    String groupNames = names(groups(group -> snapshot.metadataGroup(group.group()).isVoter(down)));
+    String groupNames =
+        names(groups(group -> snapshot.topology().metadataGroup(group.group()).isVoter(down)));
     return groupNames.isEmpty()
         ? "quorum is unaffected; the server is not a voter"
         : "running with one voter fewer in " + groupNames;
@@ -119,7 +120,8 @@ final class PeerHealth {
 
   private void addJoining(
       RootGroupSnapshot snapshot, HeartbeatTracker.Voter voter, List<HealthProblem> problems) {
-    List<Integer> missing = groups(group -> !snapshot.hasDesiredRole(voter.peer(), group));
+    List<Integer> missing =
+        groups(group -> !snapshot.topology().hasDesiredRole(voter.peer(), group));
     if (!missing.isEmpty()) {
       problems.add(
           new HealthProblem(

@@ -150,8 +150,10 @@ record ProtectionReport(
 
   private boolean isSingleMachine() {
     return Stream.concat(
-                snapshot.peersIncludingRemoved().stream().filter(Peer::isActive).map(Peer::address),
-                snapshot.nodes().stream()
+                snapshot.topology().peersIncludingRemoved().stream()
+                    .filter(Peer::isActive)
+                    .map(Peer::address),
+                snapshot.topology().nodes().stream()
                     .filter(it -> it.role() == Role.STORAGE)
                     .map(Node::address))
             .map(address -> address.substring(0, address.lastIndexOf(':') + 1))

@@ -86,7 +86,7 @@ final class RepairReport {
   List<Work> work() {
     List<Work> work = new ArrayList<>();
     List<Node> draining =
-        snapshot.nodes().stream()
+        snapshot.topology().nodes().stream()
             .filter(it -> it.adminState() == Node.AdminState.DRAINING)
             .toList();
     List<PlacementGroup> others =
@@ -132,8 +132,8 @@ final class RepairReport {
         groups.data(),
         state ->
             RebalanceBacklog.unplannedReplicas(
-                snapshot.nodes(),
-                snapshot.placementGroups(),
+                snapshot.topology().nodes(),
+                snapshot.topology().placementGroups(),
                 pg -> state.groups().stream().mapToLong(it -> it.total(pg).chunks()).sum()));
   }
 
@@ -166,7 +166,9 @@ final class RepairReport {
   private String handoverWait(List<PlacementGroup> remaining) {
     return RepairState.of(
         groups.data(),
-        state -> describeHandover(remaining, snapshot::isUp, state, heartbeats.nodeOutTimeout()));
+        state ->
+            describeHandover(
+                remaining, snapshot.topology()::isUp, state, heartbeats.nodeOutTimeout()));
   }
 
   /// Explains why a node whose replicas have been copied is still a member of these groups.
@@ -185,7 +187,7 @@ final class RepairReport {
 
   /// Describes leaving or moving members that are blocked by open writers, if any.
   Optional<HealthNotice> describeBlockingWriters() {
-    return describeBlockingWriters(snapshot.placementGroups());
+    return describeBlockingWriters(snapshot.topology().placementGroups());
   }
 
   private Optional<HealthNotice> describeBlockingWriters(List<PlacementGroup> placementGroups) {
@@ -262,7 +264,8 @@ final class RepairReport {
 
   /// Returns whether the node is neither out nor draining.
   boolean isInService(int node) {
-    return snapshot.node(node).filter(Node::acceptsData).isPresent() && !heartbeats.isOut(node);
+    return snapshot.topology().node(node).filter(Node::acceptsData).isPresent()
+        && !heartbeats.isOut(node);
   }
 
   private long countBackfillReplicas(List<PlacementGroup> placementGroups) {
@@ -278,7 +281,7 @@ final class RepairReport {
 
   private List<PlacementGroup> groupsOf(Node node) {
     if (groupsByNode.isEmpty()) {
-      for (PlacementGroup group : snapshot.placementGroups()) {
+      for (PlacementGroup group : snapshot.topology().placementGroups()) {
         group
             .nodes()
             .forEach(id -> groupsByNode.computeIfAbsent(id, _ -> new ArrayList<>()).add(group));
@@ -288,7 +291,7 @@ final class RepairReport {
   }
 
   private List<PlacementGroup> groupsWhere(Predicate<PlacementGroup> filter) {
-    return snapshot.placementGroups().stream().filter(filter).toList();
+    return snapshot.topology().placementGroups().stream().filter(filter).toList();
   }
 
   /// Returns the placement groups in which the node has not been replaced yet.
@@ -302,7 +305,7 @@ final class RepairReport {
   /// Reports placement groups that are at risk, backfilling, undersized or misplaced.
   List<HealthProblem> groupProblems() {
     List<HealthProblem> problems = new ArrayList<>();
-    List<PlacementGroup> atRisk = groupsWhere(group -> group.isAtRisk(snapshot::isUp));
+    List<PlacementGroup> atRisk = groupsWhere(group -> group.isAtRisk(snapshot.topology()::isUp));
     if (!atRisk.isEmpty()) {
       problems.add(
           new HealthProblem(
@@ -315,7 +318,7 @@ final class RepairReport {
                   + " skerry fsck --data"));
     }
     List<PlacementGroup> backfilling =
-        snapshot.placementGroups().stream()
+        snapshot.topology().placementGroups().stream()
             .filter(group -> !group.in(State.BACKFILLING).isEmpty())
             .filter(group -> group.fullNodes().size() < group.replicas() && !group.isRebalancing())
             .toList();
@@ -328,7 +331,7 @@ final class RepairReport {
               "%d of %d backfilling, %d replica(s) left to copy: %s"
                   .formatted(
                       backfilling.size(),
-                      snapshot.placementGroups().size(),
+                      snapshot.topology().placementGroups().size(),
                       countBackfillReplicas(backfilling),
                       formatGroups(backfilling)),
               "the new members are fetching chunks from the existing members",
@@ -342,12 +345,12 @@ final class RepairReport {
   /// Returns whether any replicated placement group has no live member. Backfilling members do not
   /// count.
   boolean hasUnavailableGroup() {
-    return snapshot.placementGroups().stream()
+    return snapshot.topology().placementGroups().stream()
         .filter(group -> !group.isStriped() && !group.nodes().isEmpty())
         .anyMatch(group ->
             group.nodes().stream()
                 .filter(node -> !group.in(State.BACKFILLING).contains(node))
-                .noneMatch(snapshot::isUp));
+                .noneMatch(snapshot.topology()::isUp));
   }
 
   /// Reports placement groups that lost a member when no replacement was available.
@@ -392,13 +395,15 @@ final class RepairReport {
     if (group.sites().isUnconstrained()) {
       return false;
     }
-    SiteReplicas members = snapshot.sitesOf(group.nodes());
+    SiteReplicas members = snapshot.topology().sitesOf(group.nodes());
     SiteReplicas filled =
-        snapshot.sitesOf(
-            group.members().stream()
-                .filter(member -> member.state() != State.BACKFILLING)
-                .map(PlacementGroup.Member::node)
-                .toList());
+        snapshot
+            .topology()
+            .sitesOf(
+                group.members().stream()
+                    .filter(member -> member.state() != State.BACKFILLING)
+                    .map(PlacementGroup.Member::node)
+                    .toList());
     return !members.names().stream().allMatch(group.sites()::allows)
         || !filled.covers(group.sites());
   }
@@ -410,7 +415,7 @@ final class RepairReport {
       return Optional.empty();
     }
     LongSummaryStatistics used =
-        snapshot.nodes().stream()
+        snapshot.topology().nodes().stream()
             .filter(node -> node.acceptsData() && node.up())
             .map(node -> heartbeats.space(node.id()).orElse(node.space()))
             .mapToLong(Node.Space::usedPercent)
@@ -428,7 +433,8 @@ final class RepairReport {
   /// Describes placement groups and stripes that could span more failure domains.
   static List<HealthNotice> describePoorSpread(RootGroupSnapshot snapshot) {
     List<PlacementGroup> poorlySpread =
-        SpreadPlanner.poorlySpreadGroups(snapshot.nodes(), snapshot.placementGroups());
+        SpreadPlanner.poorlySpreadGroups(
+            snapshot.topology().nodes(), snapshot.topology().placementGroups());
     List<PlacementGroup> replicas =
         poorlySpread.stream().filter(group -> !group.isStriped()).toList();
     List<PlacementGroup> shards = poorlySpread.stream().filter(PlacementGroup::isStriped).toList();
@@ -459,6 +465,7 @@ final class RepairReport {
   /// Returns whether the replicas are missing only because they are being rebalanced.
   boolean isRebalancing(MemberBacklog backlog) {
     return snapshot
+        .topology()
         .placementGroup(backlog.pg())
         .filter(PlacementGroup::isRebalancing)
         .filter(group -> group.in(State.BACKFILLING).contains(backlog.node()))

@@ -41,9 +41,10 @@ record SiteGuarantee(Namespace namespace, int writeSites, List<String> gaps, lon
       RootGroupSnapshot rows, StateReader state, Namespace namespace, Voters voters) {
     Namespace.Policy policy = namespace.policy();
     int writeSites =
-        Placement.requiredSites(new ClusterMap(rows.nodes(), rows.placementGroups()), policy);
+        Placement.requiredSites(
+            new ClusterMap(rows.topology().nodes(), rows.topology().placementGroups()), policy);
     List<Node> nodes =
-        rows.nodes().stream()
+        rows.topology().nodes().stream()
             .filter(it -> it.role() == Role.STORAGE && policy.sites().allows(it.location().site()))
             .toList();
     List<String> sites =
@@ -62,7 +63,7 @@ record SiteGuarantee(Namespace namespace, int writeSites, List<String> gaps, lon
     join(sites, site -> SiteLossReport.writesNeedSite(rows, policy, site))
         .ifPresent(it -> gaps.add("min-replicas cannot be reached without site " + it));
     storeGap(rows, namespace, sites).ifPresent(gaps::add);
-    metadataGap(rows.peersIncludingRemoved(), voters).ifPresent(gaps::add);
+    metadataGap(rows.topology().peersIncludingRemoved(), voters).ifPresent(gaps::add);
     long reduced =
         state.scan(Allocation.all(), MAX_ALLOCATIONS).stream()
             .filter(it -> it.namespace() == namespace.id() && it.hasReducedSites(policy))

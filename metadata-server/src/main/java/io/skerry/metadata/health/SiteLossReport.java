@@ -21,8 +21,10 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
   List<HealthNotice> warnings() {
     List<String> sites =
         Stream.concat(
-                rows.peersIncludingRemoved().stream().filter(Peer::isMember).map(Peer::location),
-                rows.nodes().stream()
+                rows.topology().peersIncludingRemoved().stream()
+                    .filter(Peer::isMember)
+                    .map(Peer::location),
+                rows.topology().nodes().stream()
                     .filter(it -> it.role() == Role.STORAGE)
                     .map(it -> it.location()))
             .map(it -> it.site())
@@ -40,7 +42,7 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
 
   private Optional<HealthNotice> quorumWarning(String site) {
     List<String> atSite =
-        rows.peersIncludingRemoved().stream()
+        rows.topology().peersIncludingRemoved().stream()
             .filter(it -> it.location().site().equals(site))
             .map(Peer::address)
             .toList();
@@ -89,12 +91,12 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
   /// Writes continue as long as one placement group can reach the write quorum.
   static boolean writesNeedSite(RootGroupSnapshot rows, Namespace.Policy policy, String site) {
     List<PlacementGroup> groups =
-        rows.placementGroups().stream()
+        rows.topology().placementGroups().stream()
             .filter(it -> it.matchesPolicy(policy.replicas(), policy.sites()))
             .toList();
     return !groups.isEmpty()
         && groups.stream()
-            .map(it -> rows.sitesOf(it.writers()))
+            .map(it -> rows.topology().sitesOf(it.writers()))
             .map(it ->
                 it.replicaSites().stream()
                     .filter(other -> !other.equals(site) && !policy.asyncSites().contains(other))

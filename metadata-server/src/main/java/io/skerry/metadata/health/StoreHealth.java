@@ -65,7 +65,7 @@ public record StoreHealth(
               "stop this cluster if the restored one replaces it; otherwise turn tiering off before"
                   + " the other cluster deletes data, and back up to another store"));
     }
-    if (backlogBytes > 0 && !snapshot.hasLiveWorker()) {
+    if (backlogBytes > 0 && !snapshot.topology().hasLiveWorker()) {
       problems.add(
           new HealthProblem(
               ProblemCode.STORE_NEEDS_WORKER,

@@ -136,7 +136,7 @@ public final class GroupLeaderTasks {
         new UnauthorizedLocks(
             principal ->
                 principal.startsWith(userPrefix)
-                    ? snapshot.user(principal.substring(userPrefix.length()))
+                    ? snapshot.accounts().user(principal.substring(userPrefix.length()))
                     : Optional.empty(),
             id -> Optional.ofNullable(namespaces.get(id)),
             caller -> snapshot.withHomes(caller, caller.uid()));
@@ -156,7 +156,7 @@ public final class GroupLeaderTasks {
   /// Ends the sessions of deleted users, so that a new user of the same name cannot resume them.
   void endSessionsOfDeletedUsers()
       throws InterruptedException, ExecutionException, TimeoutException {
-    Map<String, Long> deleted = rootCache.current().deletedUsers();
+    Map<String, Long> deleted = rootCache.current().accounts().deletedUsers();
     if (!replica.isLeader() || deleted.equals(sweptUsers)) {
       return;
     }
@@ -178,7 +178,8 @@ public final class GroupLeaderTasks {
     Long deletedAt = deleted.get(name);
     return deletedAt != null
         && !session.owner().startsWith(Role.WORKER.label() + '/')
-        && (session.openedAtMillis() <= deletedAt || rootCache.current().user(name).isEmpty());
+        && (session.openedAtMillis() <= deletedAt
+            || rootCache.current().accounts().user(name).isEmpty());
   }
 
   private void endSession(long session)
@@ -211,8 +212,8 @@ public final class GroupLeaderTasks {
       long importedVersion =
           view.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
       // The local root group replica may lag behind what this group has already imported.
-      if (importedVersion > snapshot.mapVersion()
-          || (changed.isEmpty() && importedVersion == snapshot.mapVersion())) {
+      if (importedVersion > snapshot.topology().mapVersion()
+          || (changed.isEmpty() && importedVersion == snapshot.topology().mapVersion())) {
         return;
       }
     }
@@ -223,9 +224,9 @@ public final class GroupLeaderTasks {
             EpochNanos.now(clock),
             replica.group(),
             cluster,
-            snapshot.mapVersion(),
-            snapshot.nodesIncludingRemoved(),
-            snapshot.placementGroups(),
+            snapshot.topology().mapVersion(),
+            snapshot.topology().nodesIncludingRemoved(),
+            snapshot.topology().placementGroups(),
             changed));
   }
 

@@ -60,7 +60,7 @@ public final class LinkMonitor {
     long now = clock.millis();
     List<RowKey<Credential>> ended = new ArrayList<>();
     for (Namespace namespace : rows.namespaces()) {
-      List<Credential> links = rows.links(namespace.name());
+      List<Credential> links = rows.credentials().links(namespace.name());
       if (!links.isEmpty()) {
         findMissing(namespace, links);
       }

@@ -23,12 +23,14 @@ final class RootGroupFlusher {
     RootGroupSnapshot rows = rootCache.current();
     List<?> current =
         List.of(
-            rows.peersIncludingRemoved(),
-            rows.nodes().stream().map(it -> List.of(it.address(), it.revokedAtMillis())).toList(),
+            rows.topology().peersIncludingRemoved(),
+            rows.topology().nodes().stream()
+                .map(it -> List.of(it.address(), it.revokedAtMillis()))
+                .toList(),
             rows.namespaces().stream().map(it -> it.name()).toList(),
-            rows.caCertificate(),
-            rows.revokedUsers(),
-            rows.revokedCredentials());
+            rows.keys().caCertificate(),
+            rows.accounts().revokedUsers(),
+            rows.credentials().revokedCredentials());
     if (!current.equals(flushed)) {
       root.flush();
       flushed = current;

@@ -81,7 +81,7 @@ final class ShareConverter {
   /// The read is linearizable, because a link that it missed would end.
   private void bindLinks(Namespace namespace)
       throws InterruptedException, ExecutionException, TimeoutException {
-    List<Credential> links = rootCache.readLinearizable().links(namespace.name());
+    List<Credential> links = rootCache.readLinearizable().credentials().links(namespace.name());
     List<BindLegacyLinks.Target> page =
         replica.readApplied(view ->
             links.stream()
@@ -109,16 +109,18 @@ final class ShareConverter {
         new AccountNames() {
           @Override
           public String user(int uid) {
-            return rows.userName(uid);
+            return rows.accounts().userName(uid);
           }
 
           @Override
           public String group(int gid) {
-            return rows.groupName(gid);
+            return rows.accounts().groupName(gid);
           }
         };
     return new Accounts(
-        rows.users().stream().map(rows::caller).toList(), names, ShareConverter::grantId);
+        rows.accounts().users().stream().map(rows::caller).toList(),
+        names,
+        ShareConverter::grantId);
   }
 
   /// Never 0. Changing this function would let a restore bring back removed shares.

@@ -58,7 +58,7 @@ public final class NodeMonitor {
       return;
     }
     root.reachableVoters().forEach(heartbeats::recordPeerContact);
-    for (Node node : rootCache.current().nodes()) {
+    for (Node node : rootCache.current().topology().nodes()) {
       if (node.up() && heartbeats.heartbeatAge(node.id()).compareTo(rules.lease()) > 0) {
         LOG.atWarn()
             .addKeyValue("node", node.name())
@@ -82,14 +82,14 @@ public final class NodeMonitor {
     boolean complete = true;
     for (Kind kind : requiredKinds(snapshot)) {
       List<PlacementGroup> existing =
-          snapshot.placementGroups().stream()
+          snapshot.topology().placementGroups().stream()
               .filter(pg -> pg.matchesPolicy(kind.replicas(), kind.sites()))
               .toList();
       List<List<Integer>> missing = missing(snapshot, existing, kind.replicas(), kind.sites());
       complete &= add(missing, new AddPlacementGroups(missing, kind.sites()));
     }
     for (Stripes.Kind kind : Stripes.requiredKinds(snapshot.namespaces())) {
-      List<PlacementGroup> existing = Stripes.asGroups(snapshot.placementGroups(), kind);
+      List<PlacementGroup> existing = Stripes.asGroups(snapshot.topology().placementGroups(), kind);
       List<List<Integer>> missing =
           missing(snapshot, existing, kind.shards(), kind.shardsPerSite());
       complete &= add(missing, new AddStripes(missing, kind.siteConstraint()));
@@ -132,12 +132,12 @@ public final class NodeMonitor {
 
   private List<List<Integer>> missing(
       RootGroupSnapshot snapshot, List<PlacementGroup> existing, int nodes, SiteReplicas sites) {
-    if (!existing.stream().allMatch(pg -> snapshot.sitesOf(pg.nodes()).covers(sites))) {
+    if (!existing.stream().allMatch(pg -> snapshot.topology().sitesOf(pg.nodes()).covers(sites))) {
       // existing groups are moving to a new site and will populate its nodes
       return List.of();
     }
     return PlacementGroupPlanner.plan(
-        snapshot.nodes(), existing, nodes, sites, rules.placementGroupsPerNode());
+        snapshot.topology().nodes(), existing, nodes, sites, rules.placementGroupsPerNode());
   }
 
   private static Set<Kind> requiredKinds(RootGroupSnapshot snapshot) {

@@ -36,7 +36,7 @@ public final class PeerMonitor {
     if (!root.isLeader() || rootCache.current().cluster().isEmpty()) {
       return;
     }
-    List<Peer> rows = rootCache.current().peersIncludingRemoved();
+    List<Peer> rows = rootCache.current().topology().peersIncludingRemoved();
     if (rows.isEmpty()) {
       seed(root);
       return;

@@ -37,7 +37,7 @@ public final class Peers {
   private void refresh() {
     formatLevel = rootCache.current().formatLevel();
     List<Peer> removedPeers =
-        rootCache.current().peersIncludingRemoved().stream()
+        rootCache.current().topology().peersIncludingRemoved().stream()
             .filter(peer -> !peer.isMember())
             .toList();
     if (removedPeers.size() != removed.size()) {
@@ -52,7 +52,7 @@ public final class Peers {
 
   /// Returns the current metadata servers, including joining and leaving ones.
   public List<Peer> present() {
-    List<Peer> rows = rootCache.current().peersIncludingRemoved();
+    List<Peer> rows = rootCache.current().topology().peersIncludingRemoved();
     return rows.isEmpty() ? configured : rows.stream().filter(Peer::isMember).toList();
   }
 
@@ -74,8 +74,9 @@ public final class Peers {
   /// Returns the list to advertise. It may be stale on a server that has just started.
   public Advertised advertised() {
     RootGroupSnapshot rows = rootCache.current();
-    List<Peer> servers = rows.peersIncludingRemoved().stream().filter(Peer::isMember).toList();
-    return new Advertised(servers.isEmpty() ? 0 : rows.mapVersion(), servers);
+    List<Peer> servers =
+        rows.topology().peersIncludingRemoved().stream().filter(Peer::isMember).toList();
+    return new Advertised(servers.isEmpty() ? 0 : rows.topology().mapVersion(), servers);
   }
 
   /// Returns the initial peers from the configuration file.

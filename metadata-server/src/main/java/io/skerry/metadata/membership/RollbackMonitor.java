@@ -52,7 +52,7 @@ public record RollbackMonitor(LocalGroups groups, RootGroupCache rootCache, Inst
 
   /// Returns the name of the server that a finding is about, or else its address.
   public static String serverName(RootGroupSnapshot rows, PeerHistories.Finding finding) {
-    return rows.peersIncludingRemoved().stream()
+    return rows.topology().peersIncludingRemoved().stream()
         .filter(peer -> peer.address().equals(finding.address()))
         .map(Peer::name)
         .findFirst()

@@ -167,8 +167,8 @@ public final class VoterReconciler {
 
   /// Returns whether the server may have been a learner in this group.
   private boolean mayHaveBeenLearner(String address) {
-    return rootCache.current().hasCustomConfig(replica.group())
-        || rootCache.current().peersIncludingRemoved().stream()
+    return rootCache.current().topology().hasCustomConfig(replica.group())
+        || rootCache.current().topology().peersIncludingRemoved().stream()
             .anyMatch(
                 peer -> peer.address().equals(address) && peer.state() == Peer.State.PROMOTED);
   }
@@ -218,7 +218,7 @@ public final class VoterReconciler {
     List<String> voters = replica.voters();
     VoterPlan.Members current =
         new VoterPlan.Members(voters, replica.learners(), replica.reachableVoters());
-    if (snapshot.peersIncludingRemoved().isEmpty()) {
+    if (snapshot.topology().peersIncludingRemoved().isEmpty()) {
       VoterPlan.Desired same =
           new VoterPlan.Desired(Set.copyOf(voters), Set.copyOf(current.learners()));
       return new VoterPlan(self, current, same, Set.of(), Set.of(), backedOff());
@@ -233,10 +233,10 @@ public final class VoterReconciler {
 
   private static VoterPlan.Desired desiredMembers(
       RootGroupSnapshot snapshot, GroupReplica groupReplica) {
-    MetadataGroup group = snapshot.metadataGroup(groupReplica.group());
+    MetadataGroup group = snapshot.topology().metadataGroup(groupReplica.group());
     return new VoterPlan.Desired(
-        addresses(snapshot.peersIncludingRemoved(), group::isVoter),
-        addresses(snapshot.peersIncludingRemoved(), group::isLearner));
+        addresses(snapshot.topology().peersIncludingRemoved(), group::isVoter),
+        addresses(snapshot.topology().peersIncludingRemoved(), group::isLearner));
   }
 
   private static Set<String> addresses(List<Peer> peers, Predicate<Peer> filter) {

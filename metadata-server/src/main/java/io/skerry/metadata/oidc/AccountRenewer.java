@@ -56,19 +56,19 @@ public final class AccountRenewer {
   /// Renews the accounts that are due. Blocks on the provider.
   public void step()
       throws ProviderException, InterruptedException, ExecutionException, TimeoutException {
-    if (!root.isLeader() || rootCache.current().provider().isEmpty()) {
+    if (!root.isLeader() || rootCache.current().accounts().provider().isEmpty()) {
       failures.clear();
       probedAtMillis = 0;
       access.setProblem(Optional.empty());
       return;
     }
-    IdentityProvider provider = rootCache.current().provider().orElseThrow();
+    IdentityProvider provider = rootCache.current().accounts().provider().orElseThrow();
     ProviderAccess.Connection connection = access.connect(provider);
     if (isOlder(probedAtMillis, RETRY_MILLIS, provider)) {
       probe(connection);
     }
     List<ProviderAccount> due =
-        rootCache.current().providerAccounts().stream()
+        rootCache.current().accounts().providerAccounts().stream()
             .filter(ProviderAccount::isRenewing)
             .filter(it -> isOlder(it.lease().confirmedAtMillis(), Long.MAX_VALUE, provider))
             .sorted(Comparator.comparingLong(it -> it.lease().confirmedAtMillis()))
@@ -85,8 +85,8 @@ public final class AccountRenewer {
       // A deposed leader must not use a token that its successor has replaced.
       RootGroupSnapshot rows = rootCache.readLinearizable();
       if (root.isLeader()
-          && rows.provider().equals(Optional.of(provider))
-          && rows.providerAccount(account.user()).equals(Optional.of(account))) {
+          && rows.accounts().provider().equals(Optional.of(provider))
+          && rows.accounts().providerAccount(account.user()).equals(Optional.of(account))) {
         renew(connection, account);
       }
     }
@@ -169,6 +169,7 @@ public final class AccountRenewer {
     Optional<IdentityProvider> provider = Optional.of(connection.row());
     rootCache
         .current()
+        .accounts()
         .providerAccount(before.user())
         .filter(it ->
             it.standing() != before.standing()

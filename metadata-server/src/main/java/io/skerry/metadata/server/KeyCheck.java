@@ -30,9 +30,9 @@ final class KeyCheck {
       refuseWrongMasterKey(material.get(), keys);
     }
     try {
-      check(rows.macSecrets(), keys);
+      check(rows.keys().macSecrets(), keys);
     } catch (StartRefusedException e) {
-      Optional<String> activeKey = rows.masterKey().map(ActiveMasterKey::name);
+      Optional<String> activeKey = rows.keys().masterKey().map(ActiveMasterKey::name);
       if (activeKey.isPresent()
           && !keys.availableMasterKeys().keyNames().contains(activeKey.get())) {
         throw new StartRefusedException(

@@ -60,7 +60,7 @@ record LocalServerStatus(
   @Override
   public boolean isRenewalDue() {
     return certificate.isDue()
-        || rootCache.current().trust().filter(it -> !it.id().equals(trustId())).isPresent();
+        || rootCache.current().keys().trust().filter(it -> !it.id().equals(trustId())).isPresent();
   }
 
   @Override

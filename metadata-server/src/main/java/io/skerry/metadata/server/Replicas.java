@@ -93,7 +93,8 @@ final class Replicas {
       throws StartRefusedException {
     requireFormat(rows.formatLevel());
     groups.openUpTo(
-        Math.max(config.dataGroups(), rows.lastGroup()), group -> open(rows.metadataGroup(group)));
+        Math.max(config.dataGroups(), rows.lastGroup()),
+        group -> open(rows.topology().metadataGroup(group)));
   }
 
   private GroupReplica open(MetadataGroup group) {

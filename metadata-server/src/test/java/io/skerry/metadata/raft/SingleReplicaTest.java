@@ -168,7 +168,10 @@ final class SingleReplicaTest {
       pause(root, Duration.ofHours(1));
       commit(root, new ReportSyncJob(3, "admin", status));
       assertTrue(rows.isPaused(Job.REPAIR));
-      assertSame(before.users().getFirst(), rows.current().users().getFirst(), "not read again");
+      assertSame(
+          before.accounts().users().getFirst(),
+          rows.current().accounts().users().getFirst(),
+          "not read again");
     }
   }
 
@@ -290,12 +293,14 @@ final class SingleReplicaTest {
       commit(data, new Unlink(1, MetadataFixture.ALICE, MetadataFixture.at("a")));
       monitor.step();
       assertEquals(
-          List.of(file, kept), rows.current().links("demo").stream().map(Credential::id).toList());
+          List.of(file, kept),
+          rows.current().credentials().links("demo").stream().map(Credential::id).toList());
 
       monitor.step();
       assertEquals(
-          List.of(kept), rows.current().links("demo").stream().map(Credential::id).toList());
-      assertTrue(rows.current().isCredentialRevoked(file));
+          List.of(kept),
+          rows.current().credentials().links("demo").stream().map(Credential::id).toList());
+      assertTrue(rows.current().credentials().isCredentialRevoked(file));
     }
   }
 
@@ -327,7 +332,8 @@ final class SingleReplicaTest {
         monitor.step();
         monitor.step();
         assertEquals(
-            stage.getValue(), rows.current().links("demo").stream().map(Credential::id).toList());
+            stage.getValue(),
+            rows.current().credentials().links("demo").stream().map(Credential::id).toList());
       }
     }
   }

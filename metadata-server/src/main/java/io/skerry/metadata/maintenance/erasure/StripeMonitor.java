@@ -48,9 +48,10 @@ public final class StripeMonitor {
     if (snapshot.index() == idleAtIndex) {
       return;
     }
-    if (!Stripes.reconcile(snapshot.placementGroups(), snapshot.namespaces()).isEmpty()) {
+    if (!Stripes.reconcile(snapshot.topology().placementGroups(), snapshot.namespaces())
+        .isEmpty()) {
       ServiceCommands.submit(groups.root(), new ReconcileStripes());
-    } else if (snapshot.placementGroups().stream().noneMatch(PlacementGroup::closed)) {
+    } else if (snapshot.topology().placementGroups().stream().noneMatch(PlacementGroup::closed)) {
       idleAtIndex = snapshot.index();
     } else if (System.nanoTime() - nextCheckNanos >= 0) {
       removeEmpty(snapshot);
@@ -72,11 +73,13 @@ public final class StripeMonitor {
   static List<List<PlacementGroup>> closedEverywhere(
       RootGroupSnapshot snapshot, RepairState repairState) {
     List<PlacementGroup> replicated =
-        snapshot.placementGroups().stream().filter(it -> it.closed() && !it.isStriped()).toList();
+        snapshot.topology().placementGroups().stream()
+            .filter(it -> it.closed() && !it.isStriped())
+            .toList();
     // Unlike a shard, a replicated chunk can be committed after its placement group was closed.
     boolean settled = !replicated.isEmpty() && !repairState.hasOlderAllocations(replicated);
     return Stream.concat(
-            Stripes.of(snapshot.placementGroups()).stream(),
+            Stripes.of(snapshot.topology().placementGroups()).stream(),
             replicated.stream().filter(_ -> settled).map(List::of))
         .filter(stripe ->
             stripe.stream().allMatch(group -> group.closed() && repairState.isImported(group)))

@@ -77,7 +77,8 @@ public final class BackupExpiry {
     boolean due = replica.readApplied(view -> ImportBackups.isDue(view, snapshot.backups()));
     if (due && replica.isLeader()) {
       ServiceCommands.submit(
-          replica, new ImportBackups(replica.group(), snapshot.mapVersion(), snapshot.backups()));
+          replica,
+          new ImportBackups(replica.group(), snapshot.topology().mapVersion(), snapshot.backups()));
     }
   }
 

@@ -43,11 +43,12 @@ public record CaRotationProgress(
   }
 
   public List<PendingServer> pendingServers() {
-    Optional<String> id = rows.trust().filter(it -> it.version() > 1).map(TrustBundle::id);
+    Optional<String> id = rows.keys().trust().filter(it -> it.version() > 1).map(TrustBundle::id);
     return Stream.concat(
             heartbeats.voters().stream()
                 .map(it -> new PendingServer(Role.METADATA, it.name(), heartbeats.isRunning(it))),
-            rows.nodes().stream().map(it -> new PendingServer(it.role(), it.name(), it.up())))
+            rows.topology().nodes().stream()
+                .map(it -> new PendingServer(it.role(), it.name(), it.up())))
         .filter(it -> id.isPresent() && !heartbeats.hasReportedTrust(it.principal(), id.get()))
         .toList();
   }
@@ -55,8 +56,9 @@ public record CaRotationProgress(
   /// Returns whether a CA was retired and the node has not confirmed that to this leader.
   public boolean mayBeLockedOut(Node node) {
     String principal = node.role().label() + '/' + node.name();
-    return rows.caRetirementMillis() == 0
-        && rows.trust()
+    return rows.keys().caRetirementMillis() == 0
+        && rows.keys()
+            .trust()
             .filter(it -> it.version() > 1 && !heartbeats.hasReportedTrust(principal, it.id()))
             .isPresent();
   }
@@ -64,7 +66,7 @@ public record CaRotationProgress(
   /// Returns the users, mirror identities and gateways that have no certificate from the new CA
   /// yet.
   public List<String> pendingUsers() {
-    if (rows.caRetirementMillis() == 0) {
+    if (rows.keys().caRetirementMillis() == 0) {
       return List.of();
     }
     Set<String> moved =
@@ -72,12 +74,12 @@ public record CaRotationProgress(
             .map(IssuedCredential::principal)
             .collect(Collectors.toSet());
     Stream<String> gateways =
-        rows.gateways().stream()
+        rows.credentials().gateways().stream()
             .map(it -> Role.GATEWAY.label() + '/' + it.name())
             .distinct()
             .filter(principal -> !moved.contains(principal));
     Stream<String> accounts =
-        Stream.concat(rows.users().stream(), rows.mirrorIdentities().stream())
+        Stream.concat(rows.accounts().users().stream(), rows.accounts().mirrorIdentities().stream())
             .filter(user -> roles(user).anyMatch(role -> isAdmitted(role, user.name())))
             .filter(user ->
                 roles(user).noneMatch(role -> moved.contains(role.label() + '/' + user.name())))
@@ -115,13 +117,14 @@ public record CaRotationProgress(
   }
 
   private boolean isDue(long nowMillis) {
-    return rows.caRetirementMillis() != 0 && rows.caRetirementMillis() <= nowMillis;
+    return rows.keys().caRetirementMillis() != 0 && rows.keys().caRetirementMillis() <= nowMillis;
   }
 
   /// Returns the command that ends this rotation.
   public RetireCa retirement(long nowMillis) {
     return new RetireCa(
-        CaCertificates.of(rows.caCertificate().orElseThrow()).withoutPrevious().row(), nowMillis);
+        CaCertificates.of(rows.keys().caCertificate().orElseThrow()).withoutPrevious().row(),
+        nowMillis);
   }
 
   /// Does nothing unless this server leads the root group.
@@ -151,7 +154,7 @@ public record CaRotationProgress(
 
   /// Describes a rotation in progress.
   public static Optional<HealthNotice> activity(RootGroupSnapshot rows) {
-    return rows.caRetirementMillis() == 0
+    return rows.keys().caRetirementMillis() == 0
         ? Optional.empty()
         : Optional.of(
             new HealthNotice(
@@ -159,7 +162,7 @@ public record CaRotationProgress(
                 Subject.of(Subject.Kind.CERTIFICATE_AUTHORITY),
                 "the CA is being rotated: the overlap ends at %s; see skerry key list"
                     .formatted(
-                        Instant.ofEpochMilli(rows.caRetirementMillis())
+                        Instant.ofEpochMilli(rows.keys().caRetirementMillis())
                             .truncatedTo(ChronoUnit.SECONDS))));
   }
 }

@@ -45,16 +45,16 @@ public final class MacRotationMonitor {
 
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
     RootGroupSnapshot rows = rootCache.current();
-    MacRotation rotation = rows.macRotation();
+    MacRotation rotation = rows.keys().macRotation();
     if (!root.isLeader() || !rotation.isRunning()) {
       sinceNanos = PauseAwareClock.nanos();
     } else if (rotation.overlapMillis() == 0 || isPhaseOver(rows)) {
       ServiceCommands.submit(root, new AdvanceMacRotation(clock.millis(), rotation));
-      MacRotation.Phase phase = rootCache.current().macRotation().phase();
+      MacRotation.Phase phase = rootCache.current().keys().macRotation().phase();
       if (phase != rotation.phase()) {
         sinceNanos = PauseAwareClock.nanos();
         LOG.atInfo()
-            .addKeyValue("version", rows.newestMacSecret().version())
+            .addKeyValue("version", rows.keys().newestMacSecret().version())
             .addKeyValue("phase", phase)
             .log("MAC secret rotation advanced");
       }
@@ -63,22 +63,22 @@ public final class MacRotationMonitor {
 
   private boolean isPhaseOver(RootGroupSnapshot rows) {
     Duration observed = Duration.ofNanos(PauseAwareClock.nanos() - sinceNanos);
-    if (rows.macRotation().phase() == MacRotation.Phase.DISTRIBUTING) {
+    if (rows.keys().macRotation().phase() == MacRotation.Phase.DISTRIBUTING) {
       return isDistributed(rows) || observed.compareTo(DISTRIBUTION_TIMEOUT) >= 0;
     }
     // Clients need time to renew their handles even if the cluster was down during the overlap.
-    return clock.millis() >= rows.macRotation().retiresAtMillis()
+    return clock.millis() >= rows.keys().macRotation().retiresAtMillis()
         && observed.toMillis() >= root.openFiles().ttlMillis();
   }
 
   /// Servers that are down receive the secret when they return.
   private boolean isDistributed(RootGroupSnapshot rows) {
-    int version = rows.newestMacSecret().version();
+    int version = rows.keys().newestMacSecret().version();
     return Stream.concat(
             heartbeats.voters().stream()
                 .filter(heartbeats::isRunning)
                 .map(HeartbeatTracker.Voter::report),
-            rows.nodes().stream()
+            rows.topology().nodes().stream()
                 .filter(node -> node.role() == Role.STORAGE && node.up())
                 .map(node -> heartbeats.report(node.id())))
         .allMatch(report -> report.filter(it -> it.keys().macVersion() == version).isPresent());

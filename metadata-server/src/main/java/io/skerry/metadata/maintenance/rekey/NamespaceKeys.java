@@ -45,18 +45,18 @@ public final class NamespaceKeys {
     if (snapshot.index() == refreshedIndex) {
       return;
     }
-    if (snapshot.masterVersion() > keys.availableMasterKeys().version()) {
+    if (snapshot.keys().masterVersion() > keys.availableMasterKeys().version()) {
       // The old master key may now be removed, so flush to ensure that a restart does not need it.
       groups.root().flush();
     }
     keys.sync(
         snapshot.namespaces(),
-        snapshot.retiredKeys(),
-        snapshot.macSecrets(),
-        snapshot.masterVersion());
-    if (keys.newestMasterKey().isVersioned() && snapshot.caKey().isPresent()) {
+        snapshot.keys().retiredKeys(),
+        snapshot.keys().macSecrets(),
+        snapshot.keys().masterVersion());
+    if (keys.newestMasterKey().isVersioned() && snapshot.keys().caKey().isPresent()) {
       // Unwrap the CA key now, in case the KMS is unavailable when a node joins.
-      var _ = keys.ca(snapshot.caKey().get(), snapshot.caCertificate().orElseThrow());
+      var _ = keys.ca(snapshot.keys().caKey().get(), snapshot.keys().caCertificate().orElseThrow());
     }
     refreshedIndex = snapshot.index();
   }
@@ -83,7 +83,7 @@ public final class NamespaceKeys {
   /// Returns the namespaces that still have a retired key.
   static List<Namespace> rotating(RootGroupSnapshot snapshot) {
     List<Integer> ids =
-        snapshot.retiredKeys().stream()
+        snapshot.keys().retiredKeys().stream()
             .filter(key -> !key.isDestroyed())
             .map(RetiredKey::namespace)
             .toList();
@@ -93,7 +93,7 @@ public final class NamespaceKeys {
   /// Returns one notice per key rotation in progress and per erased namespace.
   public static List<HealthNotice> activities(RootGroupSnapshot snapshot, LocalGroups groups) {
     List<HealthNotice> lines = new ArrayList<>();
-    if (snapshot.macRotation().isRunning()) {
+    if (snapshot.keys().macRotation().isRunning()) {
       lines.add(
           new HealthNotice(
               NoticeCode.MAC_ROTATION,

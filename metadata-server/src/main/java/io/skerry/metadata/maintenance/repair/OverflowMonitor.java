@@ -37,7 +37,7 @@ final class OverflowMonitor {
     dueNanos = System.nanoTime() + INTERVAL_NANOS;
     Map<Integer, Long> usableBytes = new TreeMap<>();
     Set<Integer> rebuilding = new TreeSet<>();
-    for (Node node : snapshot.nodes()) {
+    for (Node node : snapshot.topology().nodes()) {
       NodeDisks disks = heartbeats.telemetry().disks(node.principal());
       if (node.up() && node.acceptsData() && !disks.all().isEmpty() && mayOverflow(node, disks)) {
         usableBytes.put(node.id(), disks.usableBytes());
@@ -50,14 +50,14 @@ final class OverflowMonitor {
       return List.of();
     }
     List<Node> nodes =
-        snapshot.nodes().stream()
+        snapshot.topology().nodes().stream()
             .map(it ->
                 it.withState(it.up(), it.address(), heartbeats.space(it.id()).orElse(it.space())))
             .toList();
     Map<Integer, Long> sizes = RepairState.of(groups.data(), RepairState::sizes);
     return OverflowPlanner.plan(
         nodes,
-        snapshot.placementGroups(),
+        snapshot.topology().placementGroups(),
         usableBytes,
         rebuilding::contains,
         group -> sizes.getOrDefault(group, 0L));

@@ -39,9 +39,10 @@ public final class RebalanceMonitor {
 
   /// Returns the next moves; empty if the nodes are balanced or a repair is pending.
   List<PlacementGroup> plan(RootGroupSnapshot snapshot) {
-    List<Node> nodes = snapshot.nodes().stream().map(this::withReportedSpace).toList();
-    if (!RebalancePlanner.isDue(nodes, snapshot.placementGroups(), rule)
-        || !RebalancePlanner.isHealthy(nodes, snapshot.placementGroups(), heartbeats::isOut)) {
+    List<Node> nodes = snapshot.topology().nodes().stream().map(this::withReportedSpace).toList();
+    if (!RebalancePlanner.isDue(nodes, snapshot.topology().placementGroups(), rule)
+        || !RebalancePlanner.isHealthy(
+            nodes, snapshot.topology().placementGroups(), heartbeats::isOut)) {
       return List.of();
     }
     if (System.nanoTime() - plannedAtNanos < delayNanos) {
@@ -55,7 +56,7 @@ public final class RebalanceMonitor {
             group -> bytes.getOrDefault(group, 0L),
             this::membersWithMissingReplicas);
     List<PlacementGroup> moves =
-        RebalancePlanner.plan(nodes, snapshot.placementGroups(), rule, inputs);
+        RebalancePlanner.plan(nodes, snapshot.topology().placementGroups(), rule, inputs);
     plannedAtNanos = System.nanoTime();
     delayNanos = Math.max(MIN_DELAY_NANOS, DELAY_FACTOR * (plannedAtNanos - startNanos));
     moves.forEach(group -> log(snapshot, group));
@@ -88,7 +89,7 @@ public final class RebalanceMonitor {
 
   private static List<String> names(RootGroupSnapshot snapshot, PlacementGroup group, State state) {
     return group.in(state).stream()
-        .flatMap(node -> snapshot.node(node).stream())
+        .flatMap(node -> snapshot.topology().node(node).stream())
         .map(Node::name)
         .toList();
   }

@@ -67,12 +67,14 @@ public final class RepairMonitor {
       return;
     }
     RootGroupSnapshot snapshot = rootCache.current();
-    recordEpochs(snapshot.placementGroups());
-    recordDownNodes(snapshot.nodes());
+    recordEpochs(snapshot.topology().placementGroups());
+    recordDownNodes(snapshot.topology().nodes());
     List<PlacementGroup> repairs =
         rootCache.isPaused(Job.REPAIR)
                 || RepairPlanner.isStable(
-                    snapshot.nodes(), snapshot.placementGroups(), heartbeats::isOut)
+                    snapshot.topology().nodes(),
+                    snapshot.topology().placementGroups(),
+                    heartbeats::isOut)
             ? List.of()
             : planRepairs(snapshot);
     List<PlacementGroup> changed = repairs.isEmpty() ? planMoves(snapshot) : repairs;
@@ -106,7 +108,9 @@ public final class RepairMonitor {
     }
     List<PlacementGroup> spread =
         SpreadPlanner.reinstate(
-            snapshot.nodes(), snapshot.placementGroups(), downAtNanos::containsKey);
+            snapshot.topology().nodes(),
+            snapshot.topology().placementGroups(),
+            downAtNanos::containsKey);
     if (!spread.isEmpty()) {
       return spread;
     }
@@ -114,7 +118,9 @@ public final class RepairMonitor {
         groups.data(),
         repairState ->
             RepairPlanner.plan(
-                snapshot.nodes(), snapshot.placementGroups(), plannerInputs(repairState)));
+                snapshot.topology().nodes(),
+                snapshot.topology().placementGroups(),
+                plannerInputs(repairState)));
   }
 
   private RepairPlanner.Inputs plannerInputs(RepairState repairState) {

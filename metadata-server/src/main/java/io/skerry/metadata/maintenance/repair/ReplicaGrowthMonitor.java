@@ -17,11 +17,12 @@ public record ReplicaGrowthMonitor(LocalGroups groups, RootGroupCache rootCache)
 
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
     RootGroupSnapshot rows = rootCache.current();
-    if (!groups.root().isLeader() || !new GrowReplicas(0).isDue(rows.namespaces(), rows.nodes())) {
+    if (!groups.root().isLeader()
+        || !new GrowReplicas(0).isDue(rows.namespaces(), rows.topology().nodes())) {
       return;
     }
     var growth = new GrowReplicas(dataBytes());
-    if (growth.isDue(rows.namespaces(), rows.nodes())) {
+    if (growth.isDue(rows.namespaces(), rows.topology().nodes())) {
       ServiceCommands.submit(groups.root(), growth);
       LOG.info("raised the replica count of namespaces with auto-replicas");
     }

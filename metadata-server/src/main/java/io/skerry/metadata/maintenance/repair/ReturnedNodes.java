@@ -37,6 +37,7 @@ final class ReturnedNodes {
     for (StateReader state : data) {
       for (Inconsistency row : state.scan(Inconsistency.all(), MAX_ROWS)) {
         snapshot
+            .topology()
             .placementGroup(row.pg())
             .filter(group -> changed.size() < MAX_CHANGES && shouldRejoin(snapshot, group, row))
             .ifPresent(group -> changed.putIfAbsent(group.id(), withMember(group, row.node())));
@@ -52,6 +53,7 @@ final class ReturnedNodes {
         && group.member(row.node()).isEmpty()
         && group.fullNodes().size() < group.replicas()
         && snapshot
+            .topology()
             .node(row.node())
             .filter(node -> node.up() && node.acceptsData())
             .filter(node -> group.sites().allows(node.location().site()))

@@ -58,7 +58,8 @@ final class AccessImporter {
   ImportAccessReply apply(LinkContext context, ImportAccessRequest request) {
     RequestResolver resolver = shared.resolver();
     boolean pairing =
-        !context.caller().isMirror() || resolver.isPairing(shared.mutations().nowMillis());
+        !context.caller().isMirror()
+            || resolver.authorization().isPairing(shared.mutations().nowMillis());
     if (!pairing && request.getMergeCount() > 0) {
       throw new RpcException(
           ErrorCode.NOT_PERMITTED, "merging accounts requires a new mirror token");
@@ -228,7 +229,8 @@ final class AccessImporter {
     RootGroupSnapshot rows = shared.resolver().snapshot();
     if (accounts.stream()
         .map(it -> it.keys().getFirst())
-        .allMatch(key -> key.home().equals(rows.clusterId()) || rows.linkedId(key).isPresent())) {
+        .allMatch(key ->
+            key.home().equals(rows.clusterId()) || rows.accounts().linkedId(key).isPresent())) {
       return MentionedIds.UNKNOWN;
     }
     return new MentionLookup(shared)
@@ -251,9 +253,13 @@ final class AccessImporter {
 
   private boolean isMerged(LinkContext context, String name) {
     RootGroupSnapshot rows = shared.resolver().snapshot();
-    return rows.user(name)
-        .flatMap(it -> rows.linkedAccount(false, it.uid()))
-        .or(() -> rows.userGroup(name).flatMap(it -> rows.linkedAccount(true, it.gid())))
+    return rows.accounts()
+        .user(name)
+        .flatMap(it -> rows.accounts().linkedAccount(false, it.uid()))
+        .or(() ->
+            rows.accounts()
+                .userGroup(name)
+                .flatMap(it -> rows.accounts().linkedAccount(true, it.gid())))
         .filter(it -> it.keys().size() > 1 && it.partners().contains(context.partner()))
         .isPresent();
   }

@@ -40,7 +40,7 @@ final class AdoptionCalls {
 
   AdoptAccountsReply adopt(AdoptAccountsRequest request) {
     BlockingPolicy.requireBlockingThread();
-    Caller caller = shared.resolver().requireAdmin();
+    Caller caller = shared.resolver().authorization().requireAdmin();
     GroupReplica root = shared.resolver().root();
     RootGroupSnapshot rows = shared.resolver().linearizableSnapshot();
     String site = RequestMapper.sanitize(request.getSite());
@@ -54,7 +54,7 @@ final class AdoptionCalls {
     List<String> users =
         accounts.stream()
             .filter(it -> !it.isGroup())
-            .flatMap(it -> rows.userByUid(it.id()).stream())
+            .flatMap(it -> rows.accounts().userByUid(it.id()).stream())
             .map(User::name)
             .toList();
     var _ = shared.calls().scan(root, view -> requireAdoptable(view, rows, users));
@@ -103,9 +103,11 @@ final class AdoptionCalls {
   private static boolean requireAdoptable(
       StateReader view, RootGroupSnapshot rows, List<String> users) throws RejectedException {
     for (ImportedProviderAccount it :
-        users.stream().flatMap(user -> rows.importedProviderAccount(user).stream()).toList()) {
+        users.stream()
+            .flatMap(user -> rows.accounts().importedProviderAccount(user).stream())
+            .toList()) {
       AdoptAccounts.requireAdoptable(
-          it, rows.provider(), view.get(ProviderAccount.key(it.person())));
+          it, rows.accounts().provider(), view.get(ProviderAccount.key(it.person())));
     }
     return true;
   }

@@ -66,7 +66,7 @@ final class CredentialDecoder {
       CredentialHolderInfo info, Map<String, InodeId> directories, boolean boundLinks) {
     Optional<User> user =
         info.getUid() == 0
-            ? rows.userByUid(0)
+            ? rows.accounts().userByUid(0)
             : Optional.ofNullable(target.users().get(info.getUid()));
     try {
       return user.map(it -> holder(it, info, directories, boundLinks));
@@ -106,7 +106,7 @@ final class CredentialDecoder {
     }
     return new CredentialImportPlanner.Holder(
         user,
-        rows.originalRevocationMillis(user),
+        rows.accounts().originalRevocationMillis(user),
         user.uid() == 0 || rows.homes(user.uid()).contains(cluster),
         credentials,
         withheld,
@@ -137,13 +137,16 @@ final class CredentialDecoder {
   private Credential.Detail detail(Credential sent, CarriedCredentialInfo carried) {
     return switch (sent.detail()) {
       case Credential.S3Key _ ->
-          rows.credential(CredentialKind.S3_KEY, sent.id())
+          rows.credentials()
+              .credential(CredentialKind.S3_KEY, sent.id())
               .filter(known -> secrets.apply(known).equals(carried.getS3Secret()))
               .map(Credential::detail)
               .orElseGet(() ->
                   new Credential.S3Key(
                       keys.wrapS3Secret(
-                          carried.getS3Secret(), rows.macSecrets(), rows.masterVersion())));
+                          carried.getS3Secret(),
+                          rows.keys().macSecrets(),
+                          rows.keys().masterVersion())));
       case Credential.Device device -> Credential.Device.of(device.keyHash());
       default -> sent.detail();
     };

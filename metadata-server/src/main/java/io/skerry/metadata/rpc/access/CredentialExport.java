@@ -79,7 +79,9 @@ final class CredentialExport {
   /// @param omissions receives a line for what exceeds a limit
   CarriedCredentials build(Consumer<String> omissions) {
     List<User> users =
-        Stream.concat(rows.userByUid(0).stream(), source.users().stream()).distinct().toList();
+        Stream.concat(rows.accounts().userByUid(0).stream(), source.users().stream())
+            .distinct()
+            .toList();
     List<Stored> stored =
         shared
             .calls()
@@ -253,8 +255,9 @@ final class CredentialExport {
   }
 
   private Optional<CarriedProviderInfo> provider(User user) {
-    Optional<ProviderAccount> own = rows.providerAccount(user.name());
-    Optional<ImportedProviderAccount> imported = rows.importedProviderAccount(user.name());
+    Optional<ProviderAccount> own = rows.accounts().providerAccount(user.name());
+    Optional<ImportedProviderAccount> imported =
+        rows.accounts().importedProviderAccount(user.name());
     ProviderAccount.Standing stored =
         imported
             .map(ImportedProviderAccount::standing)
@@ -266,7 +269,7 @@ final class CredentialExport {
             ? ProviderAccount.Standing.NOT_ADMITTED
             : stored;
     long validUntilMillis =
-        own.flatMap(it -> rows.provider().map(it::validUntilMillis))
+        own.flatMap(it -> rows.accounts().provider().map(it::validUntilMillis))
             .or(() -> imported.map(ImportedProviderAccount::validUntilMillis))
             .orElse(0L);
     return own.map(ProviderAccount::person)
@@ -277,7 +280,7 @@ final class CredentialExport {
                 .setSubject(person.subject())
                 .setStanding(standing.number())
                 .setValidUntilMillis(validUntilMillis)
-                .setRevokedAtMillis(rows.originalRevocationMillis(user))
+                .setRevokedAtMillis(rows.accounts().originalRevocationMillis(user))
                 .build());
   }
 }

@@ -88,7 +88,7 @@ final class FailbackReport {
   private Map<String, String> values(MirroredPolicy policy) {
     Roles roles = policy.roles();
     Map<String, String> values = new TreeMap<>(policy.settings().texts());
-    values.put("owner", rows.userName(policy.uid()));
+    values.put("owner", rows.accounts().userName(policy.uid()));
     values.put("role of everybody", roles.defaultRole().toString());
     roles
         .users()
@@ -111,7 +111,7 @@ final class FailbackReport {
 
   private String name(Share.Grantee grantee) {
     return grantee.tag() == Acl.Tag.USER
-        ? "user:" + rows.userName(grantee.id())
-        : "group:" + rows.groupName(grantee.id());
+        ? "user:" + rows.accounts().userName(grantee.id())
+        : "group:" + rows.accounts().groupName(grantee.id());
   }
 }

@@ -11,6 +11,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.auth.Statements;
@@ -30,9 +31,9 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
   static LinkContext resolve(HandlerDependencies shared, AccessLink request) {
     BlockingPolicy.requireBlockingThread();
     RequestResolver resolver = shared.resolver();
-    Caller caller = resolver.requireMirrorOrAdmin();
+    Caller caller = resolver.authorization().requireMirrorOrAdmin();
     String name = request.getNamespace();
-    Optional<String> own = RequestResolver.mirrorNamespace();
+    Optional<String> own = CurrentCall.mirrorNamespace();
     if (own.filter(it -> !it.equals(name)).isPresent()) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED,
@@ -64,7 +65,7 @@ record LinkContext(Caller caller, Namespace namespace, GroupReplica data, Statem
   }
 
   AccessExchange exchange(RootGroupSnapshot rows) {
-    return rows.accessExchange(namespace.id(), link().id());
+    return rows.accounts().accessExchange(namespace.id(), link().id());
   }
 
   Command record(UnaryOperator<AccessExchange> change) {

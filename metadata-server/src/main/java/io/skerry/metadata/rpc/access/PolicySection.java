@@ -44,7 +44,8 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
   public void export(AccessSource source, AccessDocument.Builder document) {
     Mirror link = source.link();
     MirroredPolicy own = StoredSettings.mirrored(source.namespace());
-    Baseline baseline = source.rows().accessExchange(link.namespace(), link.id()).baseline();
+    Baseline baseline =
+        source.rows().accounts().accessExchange(link.namespace(), link.id()).baseline();
     boolean copied = link.snapshots().names().contains(source.snapshot());
     PolicyInfo.Builder info = document.getPolicyBuilder().setCopied(copied).setOwn(encode(own));
     List<Share> shares = new ArrayList<>(own.roles().shares());
@@ -92,7 +93,12 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
   }
 
   private Baseline baseline(Mirror link) {
-    return shared.resolver().snapshot().accessExchange(link.namespace(), link.id()).baseline();
+    return shared
+        .resolver()
+        .snapshot()
+        .accounts()
+        .accessExchange(link.namespace(), link.id())
+        .baseline();
   }
 
   private String cluster() {
@@ -251,7 +257,7 @@ record PolicySection(HandlerDependencies shared) implements AccessSection {
     if (target.link().snapshots().recoveryPoint().isEmpty()
         && target.namespace().replicaSchedule().isEmpty()
         && !target.partner().equals(cluster())
-        && rows.users().stream()
+        && rows.accounts().users().stream()
             .anyMatch(it -> it.uid() != 0 && rows.homes(it.uid()).equals(Set.of(cluster())))) {
       target
           .notices()

@@ -124,7 +124,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   }
 
   private int storeId(String name) {
-    var _ = resolver.requireAdmin();
+    var _ = resolver.authorization().requireAdmin();
     return resolver
         .find(rows -> rows.stores().stream().filter(it -> it.name().equals(name)).findFirst())
         .orElseThrow(() ->
@@ -187,7 +187,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   private FinalizeRestoreReply finalizeRestore(FinalizeRestoreRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     var _ = calls.read(root, view -> view.index());
     if (request.getDryRun()) {
       return previewFinalization(resolver.snapshot());
@@ -245,7 +245,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   /// there is none.
   private long submitAudited(String action, RequestId id, Function<Caller, ClientCommand> command) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     GroupCalls.Applied applied =
         Audit.recordChange(action, () -> mutations.submit(root, caller, id, command.apply(caller)));
     return applied.outcome().ids().isEmpty() ? 0 : applied.id();
@@ -261,7 +261,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
 
   private ListBackupsReply list() {
     GroupReplica root = resolver.root();
-    var _ = resolver.requireAdminOrOperator();
+    var _ = resolver.authorization().requireAdminOrOperator();
     ListBackupsReply.Builder reply = ListBackupsReply.newBuilder();
     calls
         .read(root, view -> view.scan(Backup.all(), Integer.MAX_VALUE))
@@ -314,7 +314,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
   private ReadBackupReply read(ReadBackupRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
-    var _ = resolver.requireAdmin();
+    var _ = resolver.authorization().requireAdmin();
     ClusterIdentity cluster =
         resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping);
     Backup backup =
@@ -350,7 +350,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
       CheckRequest part, Supplier<ServerCursors.Source<CheckReply>> openSource) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
-    var _ = resolver.requireAdmin();
+    var _ = resolver.authorization().requireAdmin();
     return calls.runOnScanPool(
         root, () -> fsckCursors.page(part.getCursorId(), part.getPartNumber(), openSource));
   }
@@ -359,7 +359,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     Set<Integer> excludedNodes = new HashSet<>();
     for (String name : excludedNames) {
       List<Integer> matching =
-          resolver.snapshot().nodes().stream()
+          resolver.snapshot().topology().nodes().stream()
               .filter(node -> node.role() == Role.STORAGE)
               .filter(
                   node -> name.equals(node.name()) || name.equals("site/" + node.location().site()))

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -64,7 +65,7 @@ final class CaCalls {
     return Audit.recordChange(
         "RotateCa " + request.getOverlapSeconds() + "s",
         () -> {
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           RequestMapper.request(request.getId());
           Duration overlap = Duration.ofSeconds(request.getOverlapSeconds());
           if (overlap.isNegative() || overlap.compareTo(MAX_OVERLAP) > 0) {
@@ -74,8 +75,8 @@ final class CaCalls {
           CertificateAuthority next = successor(rows);
           WrappedKey key =
               new WrappedKey(
-                  rows.masterVersion(),
-                  keys.activeMasterKey(rows.macSecrets()).wrap(next.encodedKey()));
+                  rows.keys().masterVersion(),
+                  keys.activeMasterKey(rows.keys().macSecrets()).wrap(next.encodedKey()));
           long retireAtMillis = mutations.nowMillis() + overlap.toMillis();
           mutations.submit(
               resolver.root(),
@@ -90,7 +91,7 @@ final class CaCalls {
   private CertificateAuthority successor(RootGroupSnapshot rows) {
     try {
       CertificateAuthority current =
-          keys.ca(rows.caKey().orElseThrow(), rows.caCertificate().orElseThrow());
+          keys.ca(rows.keys().caKey().orElseThrow(), rows.keys().caCertificate().orElseThrow());
       if (current.trust().isRotating()) {
         return current; // the command is either a retry or will be rejected
       }
@@ -108,9 +109,9 @@ final class CaCalls {
     return Audit.recordChange(
         request.getForce() ? "RetireCa force" : "RetireCa",
         () -> {
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           CaRotationProgress progress = progress();
-          if (progress.rows().caRetirementMillis() != 0) {
+          if (progress.rows().keys().caRetirementMillis() != 0) {
             requireNoLockout(progress, request.getForce());
             mutations.submit(
                 progress.root(),
@@ -136,10 +137,11 @@ final class CaCalls {
     }
     if (!progress
         .rows()
+        .keys()
         .trust()
         .orElseThrow()
         .isCurrent(PeerCertificate.CURRENT.get().chain().leaf())) {
-      behind.add(RequestResolver.identity().principal());
+      behind.add(CurrentCall.identity().principal());
     }
     if (!force && !behind.isEmpty()) {
       throw new RpcException(
@@ -155,15 +157,15 @@ final class CaCalls {
   }
 
   CaInfo describe() {
-    var _ = resolver.requireAdminOrOperator();
+    var _ = resolver.authorization().requireAdminOrOperator();
     CaRotationProgress progress = progress();
-    TrustBundle trust = progress.rows().trust().orElseThrow();
+    TrustBundle trust = progress.rows().keys().trust().orElseThrow();
     List<PendingServer> servers = progress.pendingServers();
     CaInfo.Builder info =
         CaInfo.newBuilder()
             .setVersion(trust.version())
             .setFingerprint(JoinToken.fingerprint(trust.newest()))
-            .setRetiresAtMillis(progress.rows().caRetirementMillis())
+            .setRetiresAtMillis(progress.rows().keys().caRetirementMillis())
             .addAllPendingServers(servers.stream().map(PendingServer::principal).toList())
             .setDistributing(servers.stream().anyMatch(PendingServer::up))
             .addAllPendingUsers(progress.pendingUsers());

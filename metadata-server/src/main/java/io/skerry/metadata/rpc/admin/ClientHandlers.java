@@ -12,8 +12,8 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
-import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.load.LoadRanking;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
@@ -50,7 +50,7 @@ public record ClientHandlers(HandlerDependencies shared, LoadHistory load)
 
   private ListSessionsReply list(ListSessionsRequest request) {
     GroupReplica replica = shared.resolver().leader(request.getGroup());
-    var _ = shared.resolver().requireAdminOrOperator();
+    var _ = shared.resolver().authorization().requireAdminOrOperator();
     return shared
         .calls()
         .scan(replica, view -> page(replica, view, request.getAfterSession()))
@@ -101,7 +101,7 @@ public record ClientHandlers(HandlerDependencies shared, LoadHistory load)
   /// delegations until then.
   private EvictClientReply evict(EvictClientRequest request) {
     GroupReplica replica = shared.resolver().leader(request.getGroup());
-    var _ = shared.resolver().requireAdmin();
+    var _ = shared.resolver().authorization().requireAdmin();
     List<Session> sessions = shared.calls().scan(replica, view -> selected(view, request));
     SessionLeases leases = shared.mutations().leases(replica);
     EvictClientReply.Builder reply =
@@ -120,7 +120,7 @@ public record ClientHandlers(HandlerDependencies shared, LoadHistory load)
                     client.getHost(),
                     session.id(),
                     session.locks());
-        Audit.record(RequestResolver.identity().principal(), action, "done");
+        Audit.record(CurrentCall.identity().principal(), action, "done");
       }
     }
     return reply.build();
@@ -141,7 +141,7 @@ public record ClientHandlers(HandlerDependencies shared, LoadHistory load)
 
   private DescribeLoadReply describeLoad(DescribeLoadRequest request) {
     GroupReplica root = shared.resolver().root();
-    var _ = shared.resolver().requireAdminOrOperator();
+    var _ = shared.resolver().authorization().requireAdminOrOperator();
     if (request.getLimit() < 1 || request.getLimit() > MAX_LOAD_ROWS) {
       throw RpcException.invalid("the number of rows must be 1 to " + MAX_LOAD_ROWS);
     }

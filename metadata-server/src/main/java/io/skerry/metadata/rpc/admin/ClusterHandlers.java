@@ -26,6 +26,7 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.MentionLookup;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -168,14 +169,14 @@ public final class ClusterHandlers implements BindableService {
     DescribeClusterReply reply =
         ClusterReplies.cluster(
             rows, resolver.groups().all(), status.servers(), status.heartbeats());
-    return RequestResolver.identity().role() == Role.ADMIN || RequestResolver.isOperator()
+    return CurrentCall.identity().role() == Role.ADMIN || CurrentCall.isOperator()
         ? ClusterReplies.withTelemetry(reply, status.heartbeats().telemetry())
         : reply;
   }
 
   private ListUsersReply listUsers(RootGroupSnapshot rows) {
     ListUsersReply users = ClusterReplies.users(rows);
-    return RequestResolver.identity().role() == Role.ADMIN || RequestResolver.isOperator()
+    return CurrentCall.identity().role() == Role.ADMIN || CurrentCall.isOperator()
         ? calls.scan(
             resolver.root(), view -> ActivityCalls.describe(view, users, mutations.nowMillis()))
         : users;
@@ -183,13 +184,14 @@ public final class ClusterHandlers implements BindableService {
 
   private HealthReply health() {
     return ClusterReplies.health(
-        status.health().report(), RequestResolver.identity().role() == Role.ADMIN, this::maySee);
+        status.health().report(), CurrentCall.identity().role() == Role.ADMIN, this::maySee);
   }
 
   private boolean maySee(MassRewrite rewrite) {
-    Role role = RequestResolver.identity().role();
+    Role role = CurrentCall.identity().role();
     Namespace namespace = rewrite.namespace();
-    if ((role != Role.USER && role != Role.ADMIN) || !resolver.isInScope(namespace.name())) {
+    if ((role != Role.USER && role != Role.ADMIN)
+        || !resolver.authorization().isInScope(namespace.name())) {
       return false;
     }
     Caller caller = resolver.caller();
@@ -199,15 +201,16 @@ public final class ClusterHandlers implements BindableService {
   }
 
   private UserReply whoAmI(RootGroupSnapshot rows) {
-    PeerIdentity identity = RequestResolver.identity();
+    PeerIdentity identity = CurrentCall.identity();
     UserInfo user =
-        rows.account(identity.role(), identity.name())
+        rows.accounts()
+            .account(identity.role(), identity.name())
             .map(row ->
                 ClusterReplies.user(row, rows).toBuilder()
                     .setRole(WireEnum.ROLE.encode(identity.role()))
                     .build())
             .orElseGet(() -> ClusterReplies.worker(identity.name()));
-    if (RequestResolver.credential().filter(it -> it.scope().isPrivileged()).isPresent()) {
+    if (CurrentCall.credential().filter(it -> it.scope().isPrivileged()).isPresent()) {
       UserInfo.Builder anyUid = user.toBuilder().clearImpersonationRanges();
       anyUid.addImpersonationRangesBuilder().setLast(PosixId.INVALID - 1);
       user = anyUid.build();
@@ -329,7 +332,7 @@ public final class ClusterHandlers implements BindableService {
         call + ' ' + (values.isEmpty() ? name : name + ' ' + values),
         () -> {
           GroupReplica root = resolver.root();
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           RequestMapper.name(name);
           mutations.submit(root, caller, id, command.apply(caller));
           return UserReply.newBuilder()
@@ -343,7 +346,7 @@ public final class ClusterHandlers implements BindableService {
         "CreateGroup " + request.getName(),
         () -> {
           GroupReplica root = resolver.root();
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           RequestMapper.name(request.getName());
           CreateUserGroup command =
               new CreateUserGroup(caller, request.getName(), request.getGid(), mentions.all());
@@ -388,16 +391,17 @@ public final class ClusterHandlers implements BindableService {
     RootGroupSnapshot rows = resolver.snapshot();
     return UpgradeReply.newBuilder()
         .setFormatLevel(rows.formatLevel())
-        .putAllSupported(status.heartbeats().formatLevels(rows.nodes()))
-        .putAllVersions(status.heartbeats().versions(rows.nodes()))
+        .putAllSupported(status.heartbeats().formatLevels(rows.topology().nodes()))
+        .putAllVersions(status.heartbeats().versions(rows.topology().nodes()))
         .build();
   }
 
   private UpgradeReply raiseFormatLevel(FinalizeUpgradeRequest request) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     ClientCommand command =
-        new FinalizeUpgrade(caller, status.heartbeats().formatLevels(resolver.snapshot().nodes()));
+        new FinalizeUpgrade(
+            caller, status.heartbeats().formatLevels(resolver.snapshot().topology().nodes()));
     mutations.submit(root, caller, request.getId(), command);
     return upgradeStatus();
   }

@@ -20,7 +20,7 @@ import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
@@ -66,7 +66,7 @@ final class ClusterReplies {
         DescribeClusterReply.newBuilder()
             .setCluster(servers.cluster())
             .setIncarnation(rows.cluster().map(ClusterIdentity::incarnation).orElse(0L))
-            .setMapVersion(rows.mapVersion());
+            .setMapVersion(rows.topology().mapVersion());
     for (GroupReplica replica : replicas) {
       reply.addGroups(
           GroupInfo.newBuilder()
@@ -78,8 +78,8 @@ final class ClusterReplies {
     heartbeats
         .voters()
         .forEach(voter -> reply.addNodes(node(voter, adminState(voter.peer(), replicas, rows))));
-    rows.nodes().forEach(node -> reply.addNodes(node(node, heartbeats)));
-    rows.placementGroups().stream()
+    rows.topology().nodes().forEach(node -> reply.addNodes(node(node, heartbeats)));
+    rows.topology().placementGroups().stream()
         .filter(group -> !group.isTombstone())
         .forEach(group -> reply.addPlacementGroups(placementGroup(group)));
     return reply.build();
@@ -148,7 +148,7 @@ final class ClusterReplies {
     boolean joinedAllGroups =
         replicas.stream()
             .filter(replica -> !replica.voters().isEmpty())
-            .allMatch(replica -> rows.hasDesiredRole(peer, replica));
+            .allMatch(replica -> rows.topology().hasDesiredRole(peer, replica));
     AdminState voting = peer.tieBreaker() ? AdminState.TIE_BREAKER : AdminState.SERVING;
     AdminState joinedState = peer.isVoter() ? voting : AdminState.LEARNER;
     return joinedAllGroups ? joinedState : AdminState.JOINING;
@@ -211,14 +211,15 @@ final class ClusterReplies {
     return NamespaceInfo.newBuilder()
         .setId(namespace.id())
         .setName(namespace.name())
-        .setOwner(rows.userName(namespace.uid()))
-        .setGroup(rows.groupName(namespace.gid()))
+        .setOwner(rows.accounts().userName(namespace.uid()))
+        .setGroup(rows.accounts().groupName(namespace.gid()))
         .setMode(namespace.rootMode())
         .setMetadataGroup(namespace.group())
         .setBlockBytes(namespace.policy().blockBytes())
         .setChunkBytes(namespace.policy().chunkBytes())
         .putAllSettings(
-            StoredSettings.read(namespace, rows.metadataGroup(namespace.group())).texts())
+            StoredSettings.read(namespace, rows.topology().metadataGroup(namespace.group()))
+                .texts())
         .addAllRoles(roles(namespace, rows))
         .build();
   }
@@ -240,13 +241,19 @@ final class ClusterReplies {
   private static List<RoleGrant> roles(Namespace namespace, RootGroupSnapshot rows) {
     Roles roles = namespace.roles().withUser(namespace.uid(), NamespaceRole.OWNER);
     List<RoleGrant> all = new ArrayList<>();
-    roles.users().forEach((uid, role) -> all.add(grant(GrantRole.USER + rows.userName(uid), role)));
+    roles
+        .users()
+        .forEach(
+            (uid, role) -> all.add(grant(GrantRole.USER + rows.accounts().userName(uid), role)));
     roles
         .groups()
-        .forEach((gid, role) -> all.add(grant(GrantRole.GROUP + rows.groupName(gid), role)));
+        .forEach(
+            (gid, role) -> all.add(grant(GrantRole.GROUP + rows.accounts().groupName(gid), role)));
     for (String home : roles.audience()) {
       if (!home.equals(Roles.LOCAL) && roles.defaultRole() != NamespaceRole.NONE) {
-        all.add(grant(GrantRole.EVERYBODY + '@' + rows.siteOfHome(home), roles.defaultRole()));
+        all.add(
+            grant(
+                GrantRole.EVERYBODY + '@' + rows.accounts().siteOfHome(home), roles.defaultRole()));
       }
     }
     all.add(grant(GrantRole.EVERYBODY, roles.defaultRoleAt(Set.of(Roles.LOCAL))));
@@ -259,18 +266,19 @@ final class ClusterReplies {
 
   static UserInfo user(User user, RootGroupSnapshot rows) {
     UserInfo.Builder info = UserInfo.newBuilder();
-    PeerIdentity caller = RequestResolver.identity();
+    PeerIdentity caller = CurrentCall.identity();
     if (caller.role() == Role.ADMIN
         || caller.role() == Role.OPERATOR
         || caller.name().equals(user.name())) {
-      rows.providerAccount(user.name())
+      rows.accounts()
+          .providerAccount(user.name())
           .ifPresent(it -> info.setProvider(providerAccount(it, rows)));
     }
     return info.setName(user.name())
         .setUid(user.uid())
         .setGid(user.gid())
-        .setGroup(rows.groupName(user.gid()))
-        .addAllGroups(user.groups().stream().map(rows::groupName).toList())
+        .setGroup(rows.accounts().groupName(user.gid()))
+        .addAllGroups(user.groups().stream().map(rows.accounts()::groupName).toList())
         .setHomeSite(homeSite(rows, false, user.uid()))
         .setRevokedAtMillis(user.revokedAtMillis())
         .addAllImpersonationRanges(
@@ -280,7 +288,7 @@ final class ClusterReplies {
 
   private static ProviderAccountInfo providerAccount(
       ProviderAccount account, RootGroupSnapshot rows) {
-    AccountState state = account.state(rows.provider(), System.currentTimeMillis());
+    AccountState state = account.state(rows.accounts().provider(), System.currentTimeMillis());
     boolean leased =
         (state == AccountState.ACTIVE || state == AccountState.EXPIRED)
             && account.lease().confirmedAtMillis() > 0;
@@ -288,11 +296,13 @@ final class ClusterReplies {
         .setIssuer(account.person().issuer())
         .setSubject(account.person().subject())
         .setState(WireEnum.ACCOUNT_STATE.encode(state))
-        .setValidUntilMillis(leased ? account.validUntilMillis(rows.provider().orElseThrow()) : 0)
+        .setValidUntilMillis(
+            leased ? account.validUntilMillis(rows.accounts().provider().orElseThrow()) : 0)
         .setRenewing(account.isRenewing())
-        .setRole(WireEnum.ROLE.encode(account.role(rows.provider())))
-        .addAllMappedGroups(account.mappedGroups(rows.provider()))
-        .addAllManualGroups(account.manualGroups().stream().map(rows::groupName).toList())
+        .setRole(WireEnum.ROLE.encode(account.role(rows.accounts().provider())))
+        .addAllMappedGroups(account.mappedGroups(rows.accounts().provider()))
+        .addAllManualGroups(
+            account.manualGroups().stream().map(rows.accounts()::groupName).toList())
         .build();
   }
 
@@ -303,13 +313,14 @@ final class ClusterReplies {
 
   static ListUsersReply users(RootGroupSnapshot rows) {
     ListUsersReply.Builder reply = ListUsersReply.newBuilder();
-    rows.users().forEach(user -> reply.addUsers(user(user, rows)));
+    rows.accounts().users().forEach(user -> reply.addUsers(user(user, rows)));
     return reply.build();
   }
 
   static ListGroupsReply groups(RootGroupSnapshot rows) {
     ListGroupsReply.Builder reply = ListGroupsReply.newBuilder();
-    rows.userGroups()
+    rows.accounts()
+        .userGroups()
         .forEach(group ->
             reply.addGroups(
                 group(group).toBuilder().setHomeSite(homeSite(rows, true, group.gid()))));
@@ -317,7 +328,8 @@ final class ClusterReplies {
   }
 
   private static String homeSite(RootGroupSnapshot rows, boolean isGroup, int id) {
-    return rows.linkedAccount(isGroup, id)
+    return rows.accounts()
+        .linkedAccount(isGroup, id)
         .filter(it -> !it.hasHome(rows.clusterId()))
         .map(it -> it.origin().site())
         .orElse("");

@@ -48,7 +48,7 @@ final class DeletionCalls {
   }
 
   InspectNamespaceReply inspectNamespace(InspectNamespaceRequest request) {
-    resolver.requireAdmin();
+    resolver.authorization().requireAdmin();
     var _ = resolver.linearizableSnapshot(); // the name may have been reused
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     int id = location.namespace().id();
@@ -68,7 +68,7 @@ final class DeletionCalls {
 
   /// Responds once the name is free.
   DeleteNamespaceReply deleteNamespace(DeleteNamespaceRequest request) {
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     int id = request.getNamespaceId();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
     if (!rows.isDeletedNamespace(id)) {
@@ -122,7 +122,7 @@ final class DeletionCalls {
         action,
         () -> {
           GroupReplica root = resolver.root();
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           return mutations.submit(root, caller, id, command.apply(caller)).toReply();
         });
   }

@@ -40,7 +40,7 @@ final class JobCalls {
 
   ListJobsReply pause(PauseJobRequest request) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     Job job =
         WireEnum.JOB
             .find(request.getJob())

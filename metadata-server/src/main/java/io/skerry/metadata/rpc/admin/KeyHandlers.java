@@ -70,7 +70,7 @@ public final class KeyHandlers implements BindableService {
   }
 
   private ListKeysReply listKeys() {
-    var _ = resolver.requireAdminOrOperator();
+    var _ = resolver.authorization().requireAdminOrOperator();
     var _ = calls.read(resolver.root(), view -> view.index());
     RootGroupSnapshot rows = resolver.snapshot();
     ListKeysReply.Builder reply = ListKeysReply.newBuilder().setMac(mac.info(resolver.root()));
@@ -102,7 +102,7 @@ public final class KeyHandlers implements BindableService {
     EraseNamespaceKeysReply.Builder reply = EraseNamespaceKeysReply.newBuilder();
     RootGroupSnapshot rows = resolver.snapshot();
     rows.backups().forEach(row -> reply.addBackups(BackupHandlers.toProto(row, rows)));
-    rows.peersIncludingRemoved().stream()
+    rows.topology().peersIncludingRemoved().stream()
         .filter(Peer::isMember)
         .forEach(peer -> reply.addServers(peer.name()));
     return reply.build();
@@ -134,7 +134,7 @@ public final class KeyHandlers implements BindableService {
 
   private NamespaceKeyInfo toProto(Namespace namespace, RootGroupSnapshot rows) {
     long retiredKeys =
-        rows.retiredKeys().stream()
+        rows.keys().retiredKeys().stream()
             .filter(key -> key.namespace() == namespace.id() && !key.isDestroyed())
             .count();
     NamespaceKeyInfo.Builder info = NamespaceKeyInfo.newBuilder();

@@ -15,6 +15,7 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.auth.Statements;
@@ -94,9 +95,9 @@ final class LaterNamespaceCalls {
     long nowMillis = shared.mutations().nowMillis();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
     MirrorGrant grant =
-        rows.mirrorTokens(nowMillis).stream()
-            .filter(it ->
-                access.caller().isMirror() && it.name().equals(RequestResolver.identity().name()))
+        rows.credentials().mirrorTokens(nowMillis).stream()
+            .filter(
+                it -> access.caller().isMirror() && it.name().equals(CurrentCall.identity().name()))
             .map(Token::grant)
             .filter(it -> it.sponsor().isPresent())
             .findFirst()
@@ -111,7 +112,8 @@ final class LaterNamespaceCalls {
     Statements.Side side =
         calls.read(group(home), view -> Statements.Side.of(view, sponsorAccess.find(view)));
     var later =
-        new LaterNamespaces(side.link(), grant.laterNamespacesFrom(), rows.mirrorIdentities());
+        new LaterNamespaces(
+            side.link(), grant.laterNamespacesFrom(), rows.accounts().mirrorIdentities());
     return new CreateLaterMirror(
         nowMillis, access, later, side.requirePartner(), request.getLeaf());
   }
@@ -121,12 +123,13 @@ final class LaterNamespaceCalls {
     Caller caller = resolver.caller();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
     Namespace own =
-        RequestResolver.mirrorNamespace()
+        CurrentCall.mirrorNamespace()
             .flatMap(rows::namespace)
             .orElseThrow(() -> notPermitted("only a mirror service links later namespaces"));
-    List<User> identities = rows.mirrorIdentities();
+    List<User> identities = rows.accounts().mirrorIdentities();
     int from =
-        rows.account(Role.MIRROR, RequestResolver.identity().name())
+        rows.accounts()
+            .account(Role.MIRROR, CurrentCall.identity().name())
             .map(User::laterNamespacesFrom)
             .orElse(0);
     var access = new MirrorAccess(caller, 0, own.id(), linkId);

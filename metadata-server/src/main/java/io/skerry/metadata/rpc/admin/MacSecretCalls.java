@@ -35,7 +35,7 @@ record MacSecretCalls(
 
   MacSecretInfo rotate(RotateMacSecretRequest request) {
     BlockingPolicy.requireBlockingThread();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     Duration overlap = Duration.ofSeconds(request.getOverlapSeconds());
     if (overlap.isNegative() || overlap.compareTo(MAX_OVERLAP) > 0) {
       throw RpcException.invalid(
@@ -43,20 +43,20 @@ record MacSecretCalls(
     }
     long overlapMillis = Math.max(overlap.toMillis(), minOverlapMillis());
     RootGroupSnapshot rows = resolver.snapshot();
-    Secret previous = rows.newestMacSecret();
+    Secret previous = rows.keys().newestMacSecret();
     ClientCommand command =
         new RotateMacSecret(
             mutations.nowMillis(),
             caller,
             previous.version(),
-            keys.newNamespaceKey(rows.macSecrets(), rows.masterVersion()),
+            keys.newNamespaceKey(rows.keys().macSecrets(), rows.keys().masterVersion()),
             overlapMillis,
             HexFormat.of().formatHex(keys.successionProof(previous)));
     return submit("RotateMacSecret", caller, request.getId(), command);
   }
 
   MacSecretInfo retire(RetireMacSecretRequest request) {
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     ClientCommand command =
         new ShortenMacOverlap(caller, request.getForce() ? 0 : minOverlapMillis());
     return submit(

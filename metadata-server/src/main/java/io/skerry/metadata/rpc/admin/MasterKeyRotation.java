@@ -69,10 +69,10 @@ final class MasterKeyRotation {
   MasterKeyReply rotate(RotateMasterKeyRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     RootGroupSnapshot rows = resolver.snapshot();
     keys.refresh();
-    MasterKey current = keys.activeMasterKey(rows.macSecrets());
+    MasterKey current = keys.activeMasterKey(rows.keys().macSecrets());
     MasterKey newest = keys.newestMasterKey();
     if (current.name().equals(newest.name()) && !newest.isVersioned()) {
       return MasterKeyReply.newBuilder().setKey(info(rows)).build();
@@ -83,7 +83,7 @@ final class MasterKeyRotation {
       requireSavedCopy(request);
     }
     ActiveMasterKey activeKey =
-        new ActiveMasterKey(rows.masterVersion() + 1, newest.name(), mutations.nowMillis());
+        new ActiveMasterKey(rows.keys().masterVersion() + 1, newest.name(), mutations.nowMillis());
     List<RotateMasterKey.Rewrapped> secrets = rewrapSecrets(root, current, newest);
     RotateMasterKey rotation = new RotateMasterKey(caller, activeKey, secrets);
     var _ =
@@ -183,11 +183,11 @@ final class MasterKeyRotation {
 
   /// Describes the active master key and the keys available on each server.
   MasterKeyInfo info(RootGroupSnapshot rows) {
-    Optional<ActiveMasterKey> activeKey = rows.masterKey();
+    Optional<ActiveMasterKey> activeKey = rows.keys().masterKey();
     MasterKeyInfo.Builder info =
         MasterKeyInfo.newBuilder()
-            .setName(keys.activeMasterKey(rows.macSecrets()).name())
-            .setVersion(rows.masterVersion())
+            .setName(keys.activeMasterKey(rows.keys().macSecrets()).name())
+            .setVersion(rows.keys().masterVersion())
             .setSinceMillis(activeKey.map(ActiveMasterKey::sinceMillis).orElse(0L));
     for (HeartbeatTracker.Voter server : servers.get()) {
       AvailableMasterKeys available = availableKeys(server);

@@ -28,6 +28,7 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -105,7 +106,7 @@ public final class MirrorHandlers implements BindableService {
 
   private ListMirrorsReply list(ListMirrorsRequest request) {
     BlockingPolicy.requireBlockingThread();
-    boolean operator = RequestResolver.isOperator();
+    boolean operator = CurrentCall.isOperator();
     Caller caller = operator ? resolver.caller() : caller();
     String only = request.getNamespace();
     var fence = new Mirror.Fence(caller.principal(), request.getMirrorFence());
@@ -129,7 +130,7 @@ public final class MirrorHandlers implements BindableService {
 
   private static MirrorInfo withNotices(MirrorInfo info, Mirror link, RootGroupSnapshot rows) {
     MirrorInfo.Builder result = info.toBuilder();
-    AccessExchange exchange = rows.accessExchange(link.namespace(), link.id());
+    AccessExchange exchange = rows.accounts().accessExchange(link.namespace(), link.id());
     exchange.notices().forEach(it -> result.addNotices(it.text()));
     return result.addAllOmissions(exchange.omissions()).build();
   }
@@ -153,7 +154,7 @@ public final class MirrorHandlers implements BindableService {
       if (e.code() == ErrorCode.NOT_FOUND) {
         // The local root group may lag behind the revocation that announces a link's deletion.
         var _ = resolver.linearizableSnapshot();
-        resolver.requireNotRevoked();
+        resolver.authentication().requireNotRevoked();
       }
       throw e;
     }
@@ -319,12 +320,13 @@ public final class MirrorHandlers implements BindableService {
 
   /// Returns whether the caller is a mirror identity that can no longer obtain a link.
   private boolean hasPaired(Side side) {
-    return side.access().caller().isMirror() && !resolver.isPairing(mutations.nowMillis());
+    return side.access().caller().isMirror()
+        && !resolver.authorization().isPairing(mutations.nowMillis());
   }
 
   private Caller caller() {
     BlockingPolicy.requireBlockingThread();
-    return resolver.requireMirrorOrAdmin();
+    return resolver.authorization().requireMirrorOrAdmin();
   }
 
   private GroupCalls.Applied submit(Side side, ClientCommand command) {

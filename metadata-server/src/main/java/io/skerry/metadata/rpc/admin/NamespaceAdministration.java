@@ -21,6 +21,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -109,13 +110,14 @@ final class NamespaceAdministration {
   /// progress. A user sees only the namespaces in which a role or share gives access. An identity
   /// that may impersonate others serves their namespaces too.
   private boolean isVisible(Namespace namespace) {
-    PeerIdentity identity = RequestResolver.identity();
-    if (!resolver.isInScope(namespace.name())) {
+    PeerIdentity identity = CurrentCall.identity();
+    if (!resolver.authorization().isInScope(namespace.name())) {
       return false;
     }
     if (identity.role() != Role.USER
         || resolver
             .snapshot()
+            .accounts()
             .account(Role.USER, identity.name())
             .filter(it -> !it.impersonatedUids().isEmpty())
             .isPresent()) {
@@ -136,7 +138,7 @@ final class NamespaceAdministration {
     RootGroupSnapshot rows = resolver.snapshot();
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
     List<Namespace> visible =
-        RequestResolver.mirrorNamespace()
+        CurrentCall.mirrorNamespace()
             .map(name -> rows.namespace(name).stream().toList())
             .orElseGet(() -> rows.namespaces().stream().filter(this::isVisible).toList());
     Map<String, List<AsyncSiteStatus>> sites = asyncSites.byNamespace(rows);
@@ -182,7 +184,7 @@ final class NamespaceAdministration {
   /// Generates a namespace key, wrapped by the active master key.
   WrappedKey newKey() {
     RootGroupSnapshot rows = resolver.snapshot();
-    return keys.newNamespaceKey(rows.macSecrets(), rows.masterVersion());
+    return keys.newNamespaceKey(rows.keys().macSecrets(), rows.keys().masterVersion());
   }
 
   NamespaceReply update(UpdateNamespaceRequest request, VoterLiveness liveness) {
@@ -256,10 +258,10 @@ final class NamespaceAdministration {
   NamespaceReply grant(GrantRoleRequest request) {
     GroupReplica root = resolver.root();
     Caller caller =
-        RequestResolver.identity().role() == Role.USER
+        CurrentCall.identity().role() == Role.USER
             ? resolver.caller()
-            : resolver.requireAdmin();
-    resolver.requireCarried(request.getNamespace());
+            : resolver.authorization().requireAdmin();
+    resolver.authorization().requireCarried(request.getNamespace());
     NamespaceRole role = role(request.getGrant().getRole());
     resolver
         .snapshot()
@@ -273,7 +275,7 @@ final class NamespaceAdministration {
 
   /// Starts or stops transcoding. This server must lead the namespace's metadata group.
   TranscodeReply transcode(TranscodeRequest request) {
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     Transcode transcode =
         Transcode.of(
@@ -311,7 +313,7 @@ final class NamespaceAdministration {
   /// @param command must return the namespace ID as its outcome
   Namespace change(RequestId id, Function<Caller, ClientCommand> command) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     return awaitImport(root, mutations.submit(root, caller, id, command.apply(caller)).id());
   }
 

@@ -68,7 +68,7 @@ final class NodeCalls {
 
   NodeReply startMaintenance(NodeRequest request) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     Node node = storageNode(request.getName());
     Duration duration = Duration.ofMillis(request.getMaintenanceMillis());
     awaitOtherReplicas(node);
@@ -86,7 +86,7 @@ final class NodeCalls {
   private void awaitOtherReplicas(Node node) {
     List<PlacementGroup> nodeGroups = groupsOf(node);
     List<PlacementGroup> shared =
-        resolver.snapshot().placementGroups().stream()
+        resolver.snapshot().topology().placementGroups().stream()
             .filter(group -> nodeGroups.stream().anyMatch(group::sharesChunks))
             .toList();
     List<GroupReplica> dataGroups = resolver.groups().data();
@@ -117,24 +117,25 @@ final class NodeCalls {
 
   private NodeReply setAdminState(NodeRequest request, Node.AdminState adminState) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     Node node = storageNode(request.getName());
     mutations.submit(root, caller, request.getId(), new SetNodeAdminState(node.id(), adminState));
     return reply(node.withAdminState(adminState), groupsOf(node).size());
   }
 
   NodeReply setVote(NodeRequest request) {
-    return peers.setVote(request, resolver.requireAdmin());
+    return peers.setVote(request, resolver.authorization().requireAdmin());
   }
 
   NodeReply revoke(NodeRequest request) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
-    if (resolver.snapshot().peer(request.getName()).filter(Peer::isMember).isPresent()) {
+    Caller caller = resolver.authorization().requireAdmin();
+    if (resolver.snapshot().topology().peer(request.getName()).filter(Peer::isMember).isPresent()) {
       mutations.submit(root, caller, request.getId(), new RevokePeerTokens(request.getName()));
       return revocationReply(NodeRevocation.TOKENS_ONLY);
     }
-    if (resolver.snapshot().nodes().stream().noneMatch(it -> it.name().equals(request.getName()))) {
+    if (resolver.snapshot().topology().nodes().stream()
+        .noneMatch(it -> it.name().equals(request.getName()))) {
       ClientCommand command = new RevokeUnregisteredNode(request.getName());
       boolean removed = mutations.submit(root, caller, request.getId(), command).id() != 0;
       return revocationReply(removed ? NodeRevocation.REMOVED : NodeRevocation.TOKENS_ONLY);
@@ -151,8 +152,8 @@ final class NodeCalls {
 
   NodeReply remove(NodeRequest request) {
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
-    Optional<Peer> peer = resolver.snapshot().peer(request.getName());
+    Caller caller = resolver.authorization().requireAdmin();
+    Optional<Peer> peer = resolver.snapshot().topology().peer(request.getName());
     if (peer.isPresent()) {
       return peers.remove(request, caller);
     }
@@ -202,7 +203,7 @@ final class NodeCalls {
   private Node find(String name, Predicate<Node> filter, String kind) {
     return resolver
         .find(rows ->
-            rows.nodes().stream()
+            rows.topology().nodes().stream()
                 .filter(node -> filter.test(node) && node.name().equals(name))
                 .findFirst())
         .orElseThrow(() ->
@@ -211,7 +212,7 @@ final class NodeCalls {
   }
 
   private List<PlacementGroup> groupsOf(Node node) {
-    return resolver.snapshot().placementGroups().stream()
+    return resolver.snapshot().topology().placementGroups().stream()
         .filter(group -> group.member(node.id()).isPresent())
         .toList();
   }

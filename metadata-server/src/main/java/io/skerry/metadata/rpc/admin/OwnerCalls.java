@@ -57,7 +57,7 @@ final class OwnerCalls {
             + (request.getFinish() ? " finish" : ""),
         () -> {
           GroupReplica root = resolver.root();
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           var command = new SetUid(caller, name, uid, request.getFinish());
           long former = mutations.submit(root, caller, request.getId(), command).id();
           return IdChangeReply.newBuilder().setFromUid((int) former).setToUid(uid).build();
@@ -71,7 +71,7 @@ final class OwnerCalls {
         "TransferGrants " + from + ' ' + to,
         () -> {
           GroupReplica root = resolver.root();
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           Set<Integer> replicas = new HashSet<>();
           resolver.groups().data().forEach(group -> replicas.addAll(replicas(group)));
           var command = new TransferGrants(caller, from, to, replicas);
@@ -93,7 +93,7 @@ final class OwnerCalls {
   }
 
   ReassignFilesReply reassignFiles(ReassignFilesRequest request) {
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     // From here on, this server gives no request the former uid.
     var _ = resolver.linearizableSnapshot();
     RequestResolver.Location location = resolver.locate(request.getNamespace());

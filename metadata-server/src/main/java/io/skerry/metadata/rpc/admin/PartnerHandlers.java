@@ -97,10 +97,10 @@ public final class PartnerHandlers implements BindableService {
       locations.addAll(calls.read(replica, NamespaceLocations::of));
     }
     refreshDigest(); // so that the response announces what was just read
-    locations.removeIf(it -> !resolver.isInScope(it.namespace()));
+    locations.removeIf(it -> !resolver.authorization().isInScope(it.namespace()));
     locations.sort(Comparator.comparing(NamespaceLocation::namespace));
     return PartnerMessages.message(new SiteLocations(site(), locations)).toBuilder()
-        .addAllNames(names().filter(resolver::isInScope).toList())
+        .addAllNames(names().filter(resolver.authorization()::isInScope).toList())
         .setDigest(digest)
         .build();
   }
@@ -129,15 +129,15 @@ public final class PartnerHandlers implements BindableService {
     return new PartnerSite(
         servers.cluster(),
         rows.siteName(),
-        rows.trust().orElseThrow(RpcException::bootstrapping).pem(),
+        rows.keys().trust().orElseThrow(RpcException::bootstrapping).pem(),
         servers.joinAddresses(),
-        rows.gatewayEndpoint(),
-        rows.consoleUrl());
+        rows.credentials().gatewayEndpoint(),
+        rows.credentials().consoleUrl());
   }
 
   private MutationReply nameSite(NameSiteRequest request) {
     BlockingPolicy.requireBlockingThread();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     var command = new NameSite(caller, request.getName());
     return Audit.recordChange(
         "NameSite " + RequestMapper.sanitize(request.getName()),
@@ -150,7 +150,7 @@ public final class PartnerHandlers implements BindableService {
 
   private Found find(String namespace, String id) {
     BlockingPolicy.requireBlockingThread();
-    Caller caller = resolver.requireMirrorOrAdmin();
+    Caller caller = resolver.authorization().requireMirrorOrAdmin();
     RequestResolver.Location location = resolver.locate(namespace);
     var access = new MirrorAccess(caller, 0, location.namespace().id(), id);
     return calls.read(
@@ -188,7 +188,7 @@ public final class PartnerHandlers implements BindableService {
     SiteStatement payload = payload(request.getStatement());
     // Only an administrator, or the holder of an administrator's token, chooses whom to trust.
     Optional<MirrorPartner> trusted =
-        !caller.isMirror() || resolver.isPairing(mutations.nowMillis())
+        !caller.isMirror() || resolver.authorization().isPairing(mutations.nowMillis())
             ? Optional.empty()
             : Optional.of(found.side().requirePartner());
     PartnerSite site = PartnerMessages.site(payload.getSite());

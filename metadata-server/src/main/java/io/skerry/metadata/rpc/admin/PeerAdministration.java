@@ -69,8 +69,8 @@ final class PeerAdministration {
         .filter(peer ->
             peer.isVoter()
                 && resolver.groups().all().stream()
-                    .filter(group -> !resolver.snapshot().hasCustomConfig(group.group()))
-                    .allMatch(group -> resolver.snapshot().hasDesiredRole(peer, group)))
+                    .filter(group -> !resolver.snapshot().topology().hasCustomConfig(group.group()))
+                    .allMatch(group -> resolver.snapshot().topology().hasDesiredRole(peer, group)))
         .map(Peer::name)
         .toList();
   }

@@ -43,7 +43,7 @@ final class ReencryptionCalls {
     return Audit.recordChange(
         "StartReencryption " + request.getNamespace(),
         () -> {
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           RequestResolver.Location location = resolver.locate(request.getNamespace());
           ClientCommand command =
               new StartReencryption(
@@ -82,7 +82,7 @@ final class ReencryptionCalls {
   }
 
   private <R> Optional<R> read(String namespace, Function<OldKeyUsage, R> query) {
-    var _ = resolver.requireAdmin();
+    var _ = resolver.authorization().requireAdmin();
     RequestResolver.Location location = resolver.locate(namespace);
     return calls.scan(location.replica(), view -> usage(view, location.namespace()).map(query));
   }

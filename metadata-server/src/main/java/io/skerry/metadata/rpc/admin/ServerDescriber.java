@@ -7,6 +7,7 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.PingTracker;
 import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.proto.rpc.DescribeServerReply;
 import io.skerry.proto.rpc.GroupReplicaInfo;
@@ -19,7 +20,7 @@ import io.skerry.proto.wire.WireEnum;
 public record ServerDescriber(MetadataConfig config, Peers peers, PingTracker pings) {
   DescribeServerReply describe(RequestResolver resolver) {
     BlockingPolicy.requireBlockingThread();
-    resolver.requireNotRevoked();
+    resolver.authentication().requireNotRevoked();
     RootGroupSnapshot rows = resolver.snapshot();
     String self = config.advertise().toString();
     DescribeServerReply.Builder reply =
@@ -31,12 +32,12 @@ public record ServerDescriber(MetadataConfig config, Peers peers, PingTracker pi
         .filter(it -> !it.address().equals(self))
         .map(it -> node(Role.METADATA, it.name(), it.location().site(), it.address()))
         .forEach(reply::addNodes);
-    rows.nodes().stream()
+    rows.topology().nodes().stream()
         .filter(it -> it.role() == Role.STORAGE)
         .map(it -> node(Role.STORAGE, it.name(), it.location().site(), it.address()))
         .forEach(reply::addNodes);
     resolver.groups().all().forEach(replica -> reply.addReplicas(replica(replica, rows)));
-    if (RequestResolver.identity().role() == Role.ADMIN) {
+    if (CurrentCall.identity().role() == Role.ADMIN) {
       reply
           .setDataDir(config.dataDir().toAbsolutePath().normalize().toString())
           .setMasterKeyFile(config.masterKey().toAbsolutePath().normalize().toString());

@@ -79,7 +79,7 @@ public final class StoreHandlers implements BindableService {
   private AddStoreReply add(AddStoreRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     var requested = new AddStore(caller, parse(request.getStore()));
     Optional<ExternalStore> relocated = calls.read(root, requested::relocated);
     var command =
@@ -142,7 +142,7 @@ public final class StoreHandlers implements BindableService {
   private RemoveStoreReply remove(RemoveStoreRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     var command = new RemoveStore(caller, request.getName());
     // If the check fails, so does the command, unless this is the retry of a request that
     // succeeded.
@@ -209,7 +209,7 @@ public final class StoreHandlers implements BindableService {
 
   private ListStoresReply list() {
     GroupReplica root = resolver.root();
-    var _ = resolver.requireAdminOrOperator();
+    var _ = resolver.authorization().requireAdminOrOperator();
     var _ = calls.read(root, view -> view.index());
     RootGroupSnapshot rows = resolver.snapshot();
     List<TierTotal> totals = new ArrayList<>();

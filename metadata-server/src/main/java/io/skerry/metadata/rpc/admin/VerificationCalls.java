@@ -36,7 +36,7 @@ final class VerificationCalls implements AutoCloseable {
   VerifyBackupReply verify(VerifyBackupRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
-    var _ = resolver.requireAdmin();
+    var _ = resolver.authorization().requireAdmin();
     long id = request.getBackup();
     // On every request: the objects of a backup that was released meanwhile would look damaged.
     Backup backup =
@@ -89,7 +89,7 @@ final class VerificationCalls implements AutoCloseable {
 
   RepairPacksReply repair(RepairPacksRequest request) {
     BlockingPolicy.requireBlockingThread();
-    Caller caller = resolver.requireAdmin();
+    Caller caller = resolver.authorization().requireAdmin();
     if (request.getPacksCount() > MAX_PACKS) {
       throw RpcException.invalid("a request can name at most " + MAX_PACKS + " packs");
     }

@@ -11,7 +11,7 @@ import io.grpc.Status;
 import io.skerry.daemon.config.AuditLevel;
 import io.skerry.metadata.rpc.EventLoopStat;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.proto.rpc.ApplyBatchReply;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
 import io.skerry.proto.rpc.AuditRecordInfo;
@@ -145,7 +145,7 @@ public final class Audit implements ServerInterceptor {
 
   /// Runs an administrative change and records its result under the current caller.
   public static <R> R recordChange(String action, Supplier<R> body) {
-    PeerIdentity identity = RequestResolver.identity();
+    PeerIdentity identity = CurrentCall.identity();
     try {
       R reply = body.get();
       record(identity.principal(), action, "done");

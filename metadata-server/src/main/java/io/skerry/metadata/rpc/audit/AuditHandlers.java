@@ -45,11 +45,11 @@ public record AuditHandlers(
   private SearchAuditReply search(SearchAuditRequest request) {
     BlockingPolicy.requireBlockingThread();
     var _ = resolver.root();
-    var _ = resolver.requireAdmin();
+    var _ = resolver.authorization().requireAdmin();
     AuditSearch.validate(request);
     List<SearchAuditReply> pages = new ArrayList<>();
     Map<String, Future<SearchAuditReply>> pending = new LinkedHashMap<>();
-    for (Peer peer : resolver.snapshot().peersIncludingRemoved()) {
+    for (Peer peer : resolver.snapshot().topology().peersIncludingRemoved()) {
       if (!peer.isMember()) {
         // The time of the removal is unknown. The smallest one puts the gap on the last page.
         long until = request.getSinceMicros() + 1;

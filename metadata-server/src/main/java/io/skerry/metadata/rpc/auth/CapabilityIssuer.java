@@ -105,7 +105,7 @@ public final class CapabilityIssuer {
   /// @param origin a serialized `ChunkOriginInfo` if the node is a proxy; otherwise empty
   public void addMember(
       ChunkGrant.Builder grant, int node, ByteString origin, RootGroupSnapshot rows) {
-    Secret secret = KeyRing.signing(rows.macSecrets());
+    Secret secret = KeyRing.signing(rows.keys().macSecrets());
     Capability capability =
         new Capability(
             RequestMapper.chunk(grant.getChunk()),
@@ -155,7 +155,8 @@ public final class CapabilityIssuer {
   public static List<NodeAddress> addresses(Collection<Integer> ids, RootGroupSnapshot rows) {
     List<NodeAddress> addresses = new ArrayList<>();
     for (int id : ids) {
-      rows.node(id)
+      rows.topology()
+          .node(id)
           .ifPresent(node ->
               addresses.add(
                   NodeAddress.newBuilder()
@@ -199,7 +200,7 @@ public final class CapabilityIssuer {
 
   private boolean isValid(ChunkReceipt claim, Receipt receipt, RootGroupSnapshot rows) {
     Optional<Secret> secret =
-        rows.macSecrets().stream()
+        rows.keys().macSecrets().stream()
             .filter(mac -> mac.version() == receipt.getKeyVersion())
             .findFirst();
     return claim.incarnation() == incarnation

@@ -43,15 +43,15 @@ final class ImpersonationPolicy {
     }
     Impersonation claim = inLocalIds(sent, user, rows);
     if (!authenticated.isAdministrator()
-        && rows.linkedAccount(false, claim.uid()).isPresent()
+        && rows.accounts().linkedAccount(false, claim.uid()).isPresent()
         && Collections.disjoint(rows.homes(claim.uid()), rows.homes(user.uid()))) {
       throw notPermitted(
           authenticated, "uid " + Integer.toUnsignedLong(sent.uid()) + " of another site");
     }
-    if (rows.isDeletedUid(claim.uid())) {
+    if (rows.accounts().isDeletedUid(claim.uid())) {
       throw notPermitted(authenticated, "deleted uid " + Integer.toUnsignedLong(claim.uid()));
     }
-    Optional<User> impersonated = rows.userByUid(claim.uid());
+    Optional<User> impersonated = rows.accounts().userByUid(claim.uid());
     if (impersonated.isPresent()) {
       requireAdmitted(authenticated, impersonated.get(), rows);
     }
@@ -59,8 +59,8 @@ final class ImpersonationPolicy {
     impersonated.ifPresent(row -> groups.addAll(row.groups()));
     impersonated.ifPresent(row -> groups.add(row.gid()));
     // Ignore claimed membership in cluster-defined groups, for which the cluster is authoritative.
-    claim.groups().stream().filter(gid -> !rows.isClusterGid(gid)).forEach(groups::add);
-    boolean granted = groups.contains(claim.gid()) || !rows.isClusterGid(claim.gid());
+    claim.groups().stream().filter(gid -> !rows.accounts().isClusterGid(gid)).forEach(groups::add);
+    boolean granted = groups.contains(claim.gid()) || !rows.accounts().isClusterGid(claim.gid());
     int gid = granted ? claim.gid() : impersonated.map(User::gid).orElse(NOGROUP_GID);
     var caller =
         new Caller(authenticated.principal(), claim.uid(), gid, List.copyOf(groups), false, scope);
@@ -81,7 +81,8 @@ final class ImpersonationPolicy {
 
   /// An imported user's ranges and claims have the IDs of its home cluster.
   private static Impersonation inLocalIds(Impersonation claim, User user, RootGroupSnapshot rows) {
-    return rows.linkedAccount(false, user.uid())
+    return rows.accounts()
+        .linkedAccount(false, user.uid())
         .map(it -> it.keys().getFirst().home())
         .filter(home -> !home.equals(rows.clusterId()))
         .map(home ->
@@ -97,14 +98,14 @@ final class ImpersonationPolicy {
   private static int localId(AccountKey key, RootGroupSnapshot rows) {
     IntPredicate taken =
         key.isGroup()
-            ? rows::isClusterGid
+            ? rows.accounts()::isClusterGid
             : uid ->
-                rows.userByUid(uid).isPresent()
-                    || rows.isDeletedUid(uid)
-                    || rows.linkedAccount(false, uid).isPresent();
+                rows.accounts().userByUid(uid).isPresent()
+                    || rows.accounts().isDeletedUid(uid)
+                    || rows.accounts().linkedAccount(false, uid).isPresent();
     return key.id() == 0
         ? 0
-        : rows.linkedId(key).orElseGet(() -> AccountIdMap.place(key.id(), taken));
+        : rows.accounts().linkedId(key).orElseGet(() -> AccountIdMap.place(key.id(), taken));
   }
 
   private static RpcException notPermitted(Caller authenticated, String target) {

@@ -19,11 +19,11 @@ public final class PosixNames {
   }
 
   public int uid(String name) {
-    return id(name, "user", rows -> rows.user(name).map(User::uid));
+    return id(name, "user", rows -> rows.accounts().user(name).map(User::uid));
   }
 
   public int gid(String name) {
-    return id(name, "group", rows -> rows.userGroup(name).map(UserGroup::gid));
+    return id(name, "group", rows -> rows.accounts().userGroup(name).map(UserGroup::gid));
   }
 
   /// Tries the numeric form first: names never start with a digit, and a lookup miss costs a round

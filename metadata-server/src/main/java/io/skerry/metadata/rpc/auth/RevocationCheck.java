@@ -22,7 +22,8 @@ final class RevocationCheck {
   static Optional<RpcException> check(RootGroupSnapshot rows, PeerCertificate certificate) {
     PeerIdentity identity = certificate.identity().orElseThrow();
     if (identity.role() == Role.MIRROR) {
-      return rows.account(Role.MIRROR, identity.name())
+      return rows.accounts()
+          .account(Role.MIRROR, identity.name())
           .filter(account -> account.revokedAtMillis() > 0)
           .map(account ->
               account.linkDeleted()
@@ -34,7 +35,7 @@ final class RevocationCheck {
     if (identity.role() == Role.GATEWAY) {
       return checkCredential(rows, certificate);
     }
-    long deletedAt = rows.deletedUsers().getOrDefault(identity.name(), 0L);
+    long deletedAt = rows.accounts().deletedUsers().getOrDefault(identity.name(), 0L);
     if (!identity.role().isServer()
         && Revocations.predatesRevocation(certificate.notBefore(), deletedAt)) {
       return refusal(
@@ -42,9 +43,10 @@ final class RevocationCheck {
           "user " + identity.name() + " was deleted after this certificate was issued");
     }
     return identity.role().isServer()
-        ? rows.nodeIncludingRemoved(identity.role(), identity.name())
+        ? rows.topology()
+            .nodeIncludingRemoved(identity.role(), identity.name())
             .flatMap(node -> check(node, certificate))
-        : rows.user(identity.name()).flatMap(user -> check(rows, user, certificate));
+        : rows.accounts().user(identity.name()).flatMap(user -> check(rows, user, certificate));
   }
 
   private static Optional<RpcException> check(Node node, PeerCertificate certificate) {
@@ -86,7 +88,7 @@ final class RevocationCheck {
     String holder = certificate.identity().orElseThrow().name();
     return certificate
         .credential()
-        .filter(it -> rows.isCredentialRevoked(it.id()))
+        .filter(it -> rows.credentials().isCredentialRevoked(it.id()))
         .flatMap(it ->
             refusal(
                 ErrorCode.UNAUTHENTICATED,

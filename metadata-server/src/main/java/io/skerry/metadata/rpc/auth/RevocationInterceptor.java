@@ -36,7 +36,7 @@ public final class RevocationInterceptor implements ServerInterceptor {
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     // Multiplexed calls are tracked through their stream; their own contexts are never cancelled.
-    if (MultiplexedCall.isStarting() || RequestResolver.identity().role() == Role.METADATA) {
+    if (MultiplexedCall.isStarting() || CurrentCall.identity().role() == Role.METADATA) {
       return next.startCall(call, headers);
     }
     PeerCertificate certificate = PeerCertificate.CURRENT.get();

@@ -80,7 +80,7 @@ public final class Statements {
             .toByteString();
     try {
       CertificateAuthority ca =
-          keys.ca(rows.caKey().orElseThrow(), rows.caCertificate().orElseThrow());
+          keys.ca(rows.keys().caKey().orElseThrow(), rows.keys().caCertificate().orElseThrow());
       var statement =
           SignedStatement.newBuilder()
               .setBody(body)
@@ -139,7 +139,8 @@ public final class Statements {
 
   /// Returns the public key with which partners encrypt secrets for this cluster.
   public ByteString sealingKey() {
-    return ByteString.copyFrom(keys.sealingKey(resolver.snapshot().newestMacSecret()).publicKey());
+    return ByteString.copyFrom(
+        keys.sealingKey(resolver.snapshot().keys().newestMacSecret()).publicKey());
   }
 
   /// Encrypts a secret that only the link's other side can read. The result differs each time.
@@ -155,7 +156,7 @@ public final class Statements {
   /// Decrypts a partner's result of [#seal]. Returns empty if the key has been replaced, by a
   /// rotation of the MAC secret or a restore. The partner learns the new key within seconds.
   public Optional<byte[]> unseal(ByteString sealed) {
-    for (Secret mac : resolver.snapshot().macSecrets()) {
+    for (Secret mac : resolver.snapshot().keys().macSecrets()) {
       try {
         return Optional.of(keys.sealingKey(mac).unseal(sealed.toByteArray()));
       } catch (GeneralSecurityException e) {

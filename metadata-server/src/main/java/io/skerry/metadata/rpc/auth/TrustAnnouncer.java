@@ -18,7 +18,7 @@ public record TrustAnnouncer(MutualTls tls, AtomicLong locations) implements Ser
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    if (MultiplexedCall.isStarting() || RequestResolver.identity().role().isServer()) {
+    if (MultiplexedCall.isStarting() || CurrentCall.identity().role().isServer()) {
       return next.startCall(call, headers);
     }
     return next.startCall(

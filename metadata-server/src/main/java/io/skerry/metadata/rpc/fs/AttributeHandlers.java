@@ -163,9 +163,9 @@ public final class AttributeHandlers implements BindableService {
             .setPermissions(entry.permissions())
             .setId(entry.id());
     if (entry.tag() == Acl.Tag.USER) {
-      message.setName(rows.userName(entry.id()));
+      message.setName(rows.accounts().userName(entry.id()));
     } else if (entry.tag() == Acl.Tag.GROUP) {
-      message.setName(rows.groupName(entry.id()));
+      message.setName(rows.accounts().groupName(entry.id()));
     }
     return message.build();
   }

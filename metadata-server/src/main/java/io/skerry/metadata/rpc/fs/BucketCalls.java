@@ -117,7 +117,7 @@ public final class BucketCalls {
         .setExported(!inode.isDirectory())
         .setDangling(served.isEmpty())
         .setInode(served.map(it -> it.id().value()).orElse(0L))
-        .setOwner(resolver.snapshot().userName(inode.ownership().uid()))
+        .setOwner(resolver.snapshot().accounts().userName(inode.ownership().uid()))
         // Reads do not update the access time, so it is still the time of creation.
         .setCreatedAtMillis(TimeUnit.NANOSECONDS.toMillis(inode.times().atimeNanos()))
         .build();

@@ -407,7 +407,7 @@ public final class ContentCalls {
         RequestMapper.chunkCount(chunks),
         random.nextLong(),
         avoid,
-        resolver.snapshot().mapVersion(),
+        resolver.snapshot().topology().mapVersion(),
         small);
   }
 }

@@ -216,11 +216,12 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
     boolean canImpersonate =
         caller.isAdministrator()
             || before
+                .accounts()
                 .userByUid(caller.uid())
                 .filter(it -> !it.impersonatedUids().isEmpty())
                 .isPresent();
     if (canImpersonate
-        && !(current.hasSameUsers(before)
+        && !(current.accounts().hasSameUsers(before.accounts())
             && roles(current, namespace).equals(roles(before, namespace)))) {
       throw RpcException.retry("user permissions have changed");
     }

@@ -73,7 +73,7 @@ record DiffCalls(HandlerDependencies shared, FileCalls files) {
   }
 
   private ByteString encrypt(DiffCursor cursor, int namespace) {
-    Secret secret = KeyRing.signing(shared.resolver().snapshot().macSecrets());
+    Secret secret = KeyRing.signing(shared.resolver().snapshot().keys().macSecrets());
     return ByteString.copyFrom(cipher(secret, namespace).wrapPadded(cursor.encode()));
   }
 
@@ -81,7 +81,7 @@ record DiffCalls(HandlerDependencies shared, FileCalls files) {
     if (cursor.size() < DiffCursor.BYTES || cursor.size() > 2 * DiffCursor.BYTES) {
       throw RpcException.invalid("the cursor is malformed");
     }
-    for (Secret secret : shared.resolver().snapshot().macSecrets()) {
+    for (Secret secret : shared.resolver().snapshot().keys().macSecrets()) {
       try {
         return DiffCursor.decode(cipher(secret, namespace).unwrapPadded(cursor.toByteArray()));
       } catch (GeneralSecurityException e) {

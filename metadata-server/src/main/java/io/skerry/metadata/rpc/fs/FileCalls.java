@@ -177,7 +177,7 @@ final class FileCalls {
       throw RpcException.invalid(
           "a request with a handle must identify the file by inode, not by path");
     }
-    List<Secret> macs = resolver.snapshot().macSecrets();
+    List<Secret> macs = resolver.snapshot().keys().macSecrets();
     if (handles.isRetired(file.getHandle(), macs)) {
       throw new RpcException(
           ErrorCode.HANDLE_RETIRED, "the MAC secret was rotated; open the file again");

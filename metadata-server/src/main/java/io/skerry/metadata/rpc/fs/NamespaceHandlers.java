@@ -24,6 +24,7 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PosixNames;
@@ -146,7 +147,7 @@ public final class NamespaceHandlers implements BindableService {
   }
 
   private StatFileSystemReply statFileSystem(StatFileSystemRequest request) {
-    if (request.hasBelow() && RequestResolver.isOperator()) {
+    if (request.hasBelow() && CurrentCall.isOperator()) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED, "an operator sees only the usage of whole namespaces");
     }

@@ -325,7 +325,7 @@ public final class ObjectHandlers implements BindableService {
             UploadInfo.newBuilder()
                 .setObjectKey(request.getObjectKey())
                 .setUploadId(ObjectMapper.uploadId(applied.id()))
-                .setOwner(resolver.snapshot().userName(bucket.caller().uid()))
+                .setOwner(resolver.snapshot().accounts().userName(bucket.caller().uid()))
                 .setCreatedNanos(applied.outcome().ids().get(1))
                 .setChecksumAlgorithm(request.getChecksumAlgorithm())
                 .build());

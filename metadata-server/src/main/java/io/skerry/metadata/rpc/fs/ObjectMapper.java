@@ -101,7 +101,7 @@ final class ObjectMapper {
         .setModifiedNanos(status.modifiedNanos())
         .setEtag(status.etag())
         .setChecksum(status.checksum())
-        .setOwner(rows.userName(status.uid()))
+        .setOwner(rows.accounts().userName(status.uid()))
         .setVersionId(status.versionId())
         .setLatest(status.latest())
         .setDeleteMarker(status.deleteMarker())
@@ -112,7 +112,7 @@ final class ObjectMapper {
     return UploadInfo.newBuilder()
         .setObjectKey(upload.id().objectKey())
         .setUploadId(uploadId(upload.id().number()))
-        .setOwner(rows.userName(upload.uid()))
+        .setOwner(rows.accounts().userName(upload.uid()))
         .setCreatedNanos(upload.createdNanos())
         .setChecksumAlgorithm(upload.checksumAlgorithm())
         .build();

@@ -59,7 +59,7 @@ final class OpenFileLeaseCalls {
     RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
     Caller caller = resolver.caller(location);
     List<Optional<ReadHandles.VerifiedHandle>> opened = new ArrayList<>(request.getHandlesCount());
-    List<Secret> macs = resolver.snapshot().macSecrets();
+    List<Secret> macs = resolver.snapshot().keys().macSecrets();
     request
         .getHandlesList()
         .forEach(handle -> opened.add(tryVerify(handle, location, caller, macs)));
@@ -181,7 +181,10 @@ final class OpenFileLeaseCalls {
       Inode readable = current && !opened.writable() ? inode.withVersion(opened.version()) : inode;
       result.setReadHandle(
           handles.issue(
-              readable, principal, resolver.snapshot().macSecrets(), ReadHandles.TTL_MILLIS));
+              readable,
+              principal,
+              resolver.snapshot().keys().macSecrets(),
+              ReadHandles.TTL_MILLIS));
     }
     return result.build();
   }
@@ -192,7 +195,7 @@ final class OpenFileLeaseCalls {
     }
     RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
     Caller caller = resolver.caller(location);
-    List<Secret> macs = resolver.snapshot().macSecrets();
+    List<Secret> macs = resolver.snapshot().keys().macSecrets();
     ReadHandles.VerifiedHandle opened = verify(request.getReadHandle(), location, caller, macs);
     List<ChunkId> chunks = request.getChunksList().stream().map(RequestMapper::chunk).toList();
     handles.verifyChunkProof(opened, chunks, request.getChunksProof(), macs);

@@ -166,7 +166,7 @@ final class ReadCalls {
         handles.version(
             request.getReadHandle(),
             new ReadHandles.Subject(caller.sessionOwner(), target.namespace(), target.base()),
-            resolver.snapshot().macSecrets());
+            resolver.snapshot().keys().macSecrets());
     if (request.getExpectedVersion() != 0 && request.getExpectedVersion() != version) {
       throw new RpcException(
           ErrorCode.CAPABILITY_REFUSED, "the read handle is for another version");
@@ -176,7 +176,7 @@ final class ReadCalls {
 
   private ByteString proof(Inode opened, OpenForRead.Content content) {
     List<ChunkId> chunks = content.chunks().stream().map(Chunk::id).toList();
-    return handles.chunkProof(opened, chunks, resolver.snapshot().macSecrets());
+    return handles.chunkProof(opened, chunks, resolver.snapshot().keys().macSecrets());
   }
 
   private OpenFileReply withHandle(
@@ -184,7 +184,7 @@ final class ReadCalls {
     return reply.toBuilder()
         .setReadHandle(
             handles.issue(
-                opened, caller.sessionOwner(), resolver.snapshot().macSecrets(), ttlMillis))
+                opened, caller.sessionOwner(), resolver.snapshot().keys().macSecrets(), ttlMillis))
         .setReadHandleTtlMillis((int) ttlMillis)
         .build();
   }

@@ -116,7 +116,7 @@ public final class ReadGrants {
       ChunkGrant grant, Chunk chunk, PlacementGroup group, Node cache) {
     List<Integer> sources =
         group.holdersForEpoch(chunk.epoch()).stream()
-            .filter(rows::isUp)
+            .filter(rows.topology()::isUp)
             .filter(node -> state.get(MissingReplica.key(node, group.id(), chunk.id())).isEmpty())
             .collect(Collectors.toCollection(ArrayList::new));
     if (sources.isEmpty()) {
@@ -143,14 +143,16 @@ public final class ReadGrants {
   }
 
   private boolean isUpAtReaderSite(int node) {
-    return rows.node(node)
+    return rows.topology()
+        .node(node)
         .filter(it -> it.up() && it.location().site().equals(reader.site()))
         .isPresent();
   }
 
   private ProxySelector proxies() {
     if (proxies == null) {
-      proxies = new ProxySelector(rows.nodes(), namespace::permitsCacheAt, reader.site());
+      proxies =
+          new ProxySelector(rows.topology().nodes(), namespace::permitsCacheAt, reader.site());
     }
     return proxies;
   }

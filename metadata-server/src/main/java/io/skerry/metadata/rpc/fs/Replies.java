@@ -200,7 +200,8 @@ public final class Replies {
   /// of those is up.
   static List<Integer> readNodes(Chunk chunk, PlacementGroup group, RootGroupSnapshot rows) {
     List<Integer> holders = group.holdersForEpoch(chunk.epoch());
-    boolean up = holders.stream().anyMatch(node -> rows.node(node).filter(Node::up).isPresent());
+    boolean up =
+        holders.stream().anyMatch(node -> rows.topology().node(node).filter(Node::up).isPresent());
     return up ? holders : group.nodes();
   }
 
@@ -254,7 +255,7 @@ public final class Replies {
         .setCloseRequired(ids.size() > 2 && ids.get(2) == 1)
         .setLeaseHandle(
             handles.issueWritable(
-                inode, caller.sessionOwner(), writer.rows().macSecrets(), ttlMillis))
+                inode, caller.sessionOwner(), writer.rows().keys().macSecrets(), ttlMillis))
         .build();
   }
 

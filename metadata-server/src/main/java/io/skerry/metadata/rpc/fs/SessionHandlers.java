@@ -20,6 +20,7 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -121,7 +122,7 @@ public final class SessionHandlers implements BindableService {
 
   private GroupReplica replica(OpenSessionRequest request) {
     if (request.getGroup() != 0) {
-      if (RequestResolver.identity().role() != Role.WORKER) {
+      if (CurrentCall.identity().role() != Role.WORKER) {
         throw RpcException.invalid(
             "only workers can open a session by metadata group; specify a namespace");
       }
@@ -194,17 +195,21 @@ public final class SessionHandlers implements BindableService {
   private static boolean isMisplaced(RootGroupSnapshot rows, UncommittedReplicaSet replicas) {
     return rows.namespace(replicas.getNamespace())
         .filter(it -> it.isRelocating())
-        .flatMap(
-            it -> rows.placementGroup(replicas.getPg()).filter(pg -> !Relocations.suits(pg, it)))
+        .flatMap(it ->
+            rows.topology()
+                .placementGroup(replicas.getPg())
+                .filter(pg -> !Relocations.suits(pg, it)))
         .isPresent();
   }
 
   private static boolean reliesOnLeaving(RootGroupSnapshot rows, UncommittedReplicaSet replicas) {
-    return rows.placementGroup(replicas.getPg())
+    return rows.topology()
+        .placementGroup(replicas.getPg())
         .filter(group ->
             group.reliesOnLeaving(members -> {
               SiteReplicas stored =
-                  rows.sitesOf(members.stream().filter(replicas.getNodesList()::contains).toList());
+                  rows.topology()
+                      .sitesOf(members.stream().filter(replicas.getNodesList()::contains).toList());
               return stored.replicaSites().size() >= replicas.getMinReplicas()
                   && stored.names().size() >= replicas.getMinSites();
             }))

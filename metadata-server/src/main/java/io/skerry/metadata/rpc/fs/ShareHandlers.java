@@ -185,7 +185,7 @@ public final class ShareHandlers implements BindableService {
   private static Caller member(RootGroupSnapshot rows, Caller caller, Share.Grantee grantee) {
     Optional<User> user =
         grantee.tag() == Acl.Tag.USER
-            ? rows.account(Role.USER, rows.userName(grantee.id()))
+            ? rows.accounts().account(Role.USER, rows.accounts().userName(grantee.id()))
             : Optional.empty();
     int gid = grantee.tag() == Acl.Tag.GROUP ? grantee.id() : PosixId.INVALID;
     return user.map(

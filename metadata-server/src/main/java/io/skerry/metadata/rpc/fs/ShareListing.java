@@ -45,7 +45,7 @@ record ShareListing(RequestResolver resolver, GroupCalls calls) {
     ListSharesReply.Builder reply = ListSharesReply.newBuilder();
     for (Namespace namespace :
         namespaces.stream().sorted(Comparator.comparingInt(Namespace::id)).toList()) {
-      if (namespace.id() >= first && resolver.isInScope(namespace.name())) {
+      if (namespace.id() >= first && resolver.authorization().isInScope(namespace.name())) {
         Optional<RowKey<ShareIndex>> position =
             namespace.id() == first
                 ? Optional.of(new RowKey<>(Table.SHARE_INDEX, after))
@@ -102,14 +102,14 @@ record ShareListing(RequestResolver resolver, GroupCalls calls) {
     Share share = entry.share();
     int id = share.grantee().id();
     boolean user = share.grantee().tag() == Acl.Tag.USER;
-    String name = user ? rows.userName(id) : rows.groupName(id);
+    String name = user ? rows.accounts().userName(id) : rows.accounts().groupName(id);
     if (PosixId.parse(name).isEmpty()) {
       reply
           .addSharesBuilder()
           .setPath(entry.path().orElse(""))
           .setFile(entry.file())
           .setRole(share.role().number())
-          .setGrantor(rows.userName(share.grantor()))
+          .setGrantor(rows.accounts().userName(share.grantor()))
           .getShareBuilder()
           .setNamespace(namespace.name())
           .setDirectory(share.directory().value())

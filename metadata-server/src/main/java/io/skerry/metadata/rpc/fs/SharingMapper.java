@@ -34,8 +34,8 @@ final class SharingMapper {
           .setId(grant.id())
           .setWriteId(grant.writeId())
           .setGroup(group)
-          .setGrantee(group ? rows.groupName(id) : rows.userName(id))
-          .setGrantor(rows.userName(grant.grantor()))
+          .setGrantee(group ? rows.accounts().groupName(id) : rows.accounts().userName(id))
+          .setGrantor(rows.accounts().userName(grant.grantor()))
           .setAuthority(SharingInfo.Authority.valueOf(grant.authority().name()))
           .setOpensPrivate(grant.opensPrivate());
     }

@@ -101,7 +101,7 @@ public final class SnapshotHandlers implements BindableService {
   }
 
   private void lock(LockSnapshotRequest request, Responses.PendingCall<MutationReply> call) {
-    Caller admin = resolver.requireAdmin();
+    Caller admin = resolver.authorization().requireAdmin();
     FileCalls.ResolvedFile root = resolveAsOwner(request.getNamespace());
     Name name = RequestMapper.name(request.getName());
     ClientCommand command =

@@ -86,7 +86,7 @@ public final class TrashHandlers implements BindableService {
         .setAttributes(viewer.attributes(found.inode()))
         .setParent(found.row().parent().value())
         .setParentExists(found.inPlace())
-        .setRemovedBy(resolver.snapshot().userName(found.row().uid()))
+        .setRemovedBy(resolver.snapshot().accounts().userName(found.row().uid()))
         .setRemovedNanos(found.row().removedNanos())
         .build();
   }

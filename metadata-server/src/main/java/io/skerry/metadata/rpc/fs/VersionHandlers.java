@@ -75,7 +75,7 @@ public final class VersionHandlers implements BindableService {
           VersionEntry.newBuilder()
               .setGeneration(found.generation())
               .setAttributes(viewer.attributes(file))
-              .setAuthor(resolver.snapshot().userName(write.uid()))
+              .setAuthor(resolver.snapshot().accounts().userName(write.uid()))
               .setWrittenNanos(write.nanos())
               .setPermissionsChanged(
                   !file.ownership().equals(found.latest().ownership())

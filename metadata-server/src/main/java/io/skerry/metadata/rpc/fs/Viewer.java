@@ -22,7 +22,7 @@ record Viewer(StateReader state, Caller caller, RootGroupSnapshot rows) {
           .ifPresent(it -> attributes.setSharing(SharingMapper.message(it, rows)));
       int writer = LastWrite.of(inode).uid();
       if (writer != inode.ownership().uid()) {
-        attributes.setWriter(rows.userName(writer));
+        attributes.setWriter(rows.accounts().userName(writer));
       }
     }
     return attributes
@@ -37,8 +37,8 @@ record Viewer(StateReader state, Caller caller, RootGroupSnapshot rows) {
         .setMovedByOther(inode.extras().movedByOther())
         .setUid(inode.ownership().uid())
         .setGid(inode.ownership().gid())
-        .setOwner(rows.userName(inode.ownership().uid()))
-        .setGroup(rows.groupName(inode.ownership().gid()))
+        .setOwner(rows.accounts().userName(inode.ownership().uid()))
+        .setGroup(rows.accounts().groupName(inode.ownership().gid()))
         .setSize(inode.size())
         .setHoleBytes(inode.extras().holeBytes())
         .setLinks(inode.links())

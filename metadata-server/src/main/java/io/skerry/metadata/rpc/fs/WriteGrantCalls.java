@@ -41,7 +41,10 @@ record WriteGrantCalls(HandlerDependencies shared) {
               var reply =
                   RenewWriteGrantsReply.newBuilder()
                       .setOldestKeyVersion(
-                          rows.macSecrets().stream().mapToInt(Secret::version).min().orElseThrow());
+                          rows.keys().macSecrets().stream()
+                              .mapToInt(Secret::version)
+                              .min()
+                              .orElseThrow());
               var terms = Replies.writeTerms(view, caller);
               List<PlacementGroup> groups = new ArrayList<>();
               for (ChunkId chunk : chunks) {

@@ -22,6 +22,7 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -166,12 +167,14 @@ public final class CredentialHandlers implements BindableService {
 
   private CreateCredentialReply createS3Key(
       GroupReplica root, Caller caller, String user, CreateCredentialRequest request) {
-    if (resolver.carriedNamespaces().isEmpty()) {
+    if (resolver.authorization().carriedNamespaces().isEmpty()) {
       var _ = buckets.createIfMissing(root);
     }
     RootGroupSnapshot rows = resolver.snapshot();
     Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), Duration.ZERO);
-    var detail = new Credential.S3Key(keys.newS3Secret(rows.macSecrets(), rows.masterVersion()));
+    var detail =
+        new Credential.S3Key(
+            keys.newS3Secret(rows.keys().macSecrets(), rows.keys().masterVersion()));
     Credential key = row(Credential.accessKeyId(random.nextLong()), user, ttl, request, detail);
     long number =
         mutations.submit(root, caller, request.getId(), new CreateCredential(caller, key)).id();
@@ -179,14 +182,15 @@ public final class CredentialHandlers implements BindableService {
     return CreateCredentialReply.newBuilder()
         .setSecret(keys.s3Secret(stored.wrappedSecret()))
         .setInfo(info(stored))
-        .setEndpoint(rows.gatewayEndpoint())
+        .setEndpoint(rows.credentials().gatewayEndpoint())
         .build();
   }
 
   /// Only for administrators, because this server fetches the issuer's URL.
   private CreateCredentialReply bindWorkload(
       GroupReplica root, String user, CreateCredentialRequest request) {
-    Caller caller = isAttachment(caller(), request) ? caller() : resolver.requireAdmin();
+    Caller caller =
+        isAttachment(caller(), request) ? caller() : resolver.authorization().requireAdmin();
     NewWorkload wanted = request.getWorkload();
     WorkloadClaims claims = WorkloadMessages.claims(wanted.getClaims());
     if (claims.audience().isEmpty()) {
@@ -210,13 +214,13 @@ public final class CredentialHandlers implements BindableService {
 
   private WorkloadInfo workloadInfo(Credential binding) {
     RootGroupSnapshot rows = resolver.snapshot();
-    String ca = JoinToken.fingerprint(rows.trust().orElseThrow().newest());
+    String ca = JoinToken.fingerprint(rows.keys().trust().orElseThrow().newest());
     var address =
         new WorkloadAddress(binding.name(), servers.joinAddresses(), servers.cluster(), ca);
     return WorkloadInfo.newBuilder()
         .setClaims(WorkloadMessages.message(binding.workload().claims()))
         .setAddress(address.text())
-        .setS3Endpoint(rows.gatewayEndpoint())
+        .setS3Endpoint(rows.credentials().gatewayEndpoint())
         .build();
   }
 
@@ -224,12 +228,12 @@ public final class CredentialHandlers implements BindableService {
     var _ = resolver.root();
     var _ = caller();
     RootGroupSnapshot rows = resolver.snapshot();
-    String endpoint = rows.gatewayEndpoint();
+    String endpoint = rows.credentials().gatewayEndpoint();
     return FindConsoleReply.newBuilder()
-        .setUrl(rows.consoleUrl())
+        .setUrl(rows.credentials().consoleUrl())
         .setS3Endpoint(endpoint)
         .setS3Certificate(
-            rows.gateways().stream()
+            rows.credentials().gateways().stream()
                 .map(it -> (Credential.Device) it.detail())
                 .filter(it -> it.endpoint().equals(endpoint))
                 .max(Comparator.comparingLong(Credential.Device::registeredAtMillis))
@@ -242,13 +246,11 @@ public final class CredentialHandlers implements BindableService {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
     var _ = caller();
-    if (RequestResolver.credential()
-        .filter(it -> !it.scope().equals(TokenScope.FULL))
-        .isPresent()) {
+    if (CurrentCall.credential().filter(it -> !it.scope().equals(TokenScope.FULL)).isPresent()) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED, "a limited credential cannot create the first bucket");
     }
-    resolver.requireCarried(BucketNamespace.NAME);
+    resolver.authorization().requireCarried(BucketNamespace.NAME);
     if (!buckets.createIfMissing(root)) {
       throw RpcException.retry("no storage node has joined yet");
     }
@@ -263,7 +265,7 @@ public final class CredentialHandlers implements BindableService {
       Credential.Detail detail) {
     long now = mutations.nowMillis();
     CredentialTerms terms =
-        resolver.terms(request.getNote(), ScopeMessages.scope(request.getScope()));
+        resolver.authorization().terms(request.getNote(), ScopeMessages.scope(request.getScope()));
     long expires = ttl.isZero() ? Credential.NEVER : now + ttl.toMillis();
     return new Credential(id, Role.USER, user, now, expires, terms, detail);
   }
@@ -280,13 +282,13 @@ public final class CredentialHandlers implements BindableService {
     var _ = caller();
     CredentialKind kind = kind(request.getKind());
     if (request.getAllUsers()) {
-      resolver.requireAdmin();
+      resolver.authorization().requireAdmin();
     }
     RowRange<Credential> all =
         request.getAllUsers() ? Credential.of(kind) : Credential.of(kind, user(request.getUser()));
     RowRange<Credential> rest = request.hasAfter() ? after(all, kind, request.getAfter()) : all;
     long now = mutations.nowMillis();
-    Optional<Set<Integer>> carried = resolver.carriedNamespaces();
+    Optional<Set<Integer>> carried = resolver.authorization().carriedNamespaces();
     List<Credential> found =
         calls.scan(root, view -> view.scanAll(rest)).stream()
             .filter(row -> row.isValidAt(now) && isVisible(row, carried))
@@ -335,8 +337,9 @@ public final class CredentialHandlers implements BindableService {
     RowRange<Credential> range =
         caller.isAdministrator() || ownLink
             ? Credential.of(kind)
-            : Credential.of(kind, RequestResolver.identity().name());
-    Optional<Set<Integer>> carried = ownLink ? Optional.empty() : resolver.carriedNamespaces();
+            : Credential.of(kind, CurrentCall.identity().name());
+    Optional<Set<Integer>> carried =
+        ownLink ? Optional.empty() : resolver.authorization().carriedNamespaces();
     Optional<Credential> target =
         calls.scan(root, view -> view.scanAll(range)).stream()
             .filter(row -> row.id().equals(id) && isVisible(row, carried))
@@ -360,9 +363,10 @@ public final class CredentialHandlers implements BindableService {
 
   private boolean isLinkIntoOwnNamespace(Caller caller, String id) {
     RootGroupSnapshot rows = resolver.snapshot();
-    return rows.credential(CredentialKind.LINK, id)
+    return rows.credentials()
+        .credential(CredentialKind.LINK, id)
         .flatMap(link -> rows.namespace(link.terms().scope().namespace()))
-        .filter(namespace -> resolver.isInScope(namespace.name()))
+        .filter(namespace -> resolver.authorization().isInScope(namespace.name()))
         .filter(namespace -> Permissions.ownsLinksOf(caller, namespace))
         .isPresent();
   }
@@ -387,7 +391,7 @@ public final class CredentialHandlers implements BindableService {
   private CheckAccountChangeReply checkChange(CheckAccountChangeRequest request) {
     var _ = resolver.root();
     Caller caller = caller();
-    String own = RequestResolver.identity().name();
+    String own = CurrentCall.identity().name();
     String name = request.getName().isEmpty() ? own : request.getName();
     var reply = CheckAccountChangeReply.newBuilder();
     boolean personal =
@@ -406,7 +410,7 @@ public final class CredentialHandlers implements BindableService {
     RootGroupSnapshot rows = resolver.snapshot();
     List<MirrorWarnings.Link> links =
         rows.namespaces().stream()
-            .filter(it -> resolver.isInScope(it.name()))
+            .filter(it -> resolver.authorization().isInScope(it.name()))
             .flatMap(it ->
                 resolver.groups().group(it.group()).stream()
                     .flatMap(data ->
@@ -423,7 +427,7 @@ public final class CredentialHandlers implements BindableService {
         && (!row.origin().limited() || carried.get().stream().noneMatch(row.origin()::covers))) {
       return false;
     }
-    return RequestResolver.credential()
+    return CurrentCall.credential()
         .filter(own -> !own.isPersonal() || !own.scope().equals(TokenScope.FULL))
         .map(own ->
             own.id().equals(row.id())
@@ -434,15 +438,15 @@ public final class CredentialHandlers implements BindableService {
 
   /// Returns the ID of the caller's device or browser session, or an empty string if it has none.
   private static String personalId() {
-    return RequestResolver.credential().filter(it -> it.isPersonal()).map(it -> it.id()).orElse("");
+    return CurrentCall.credential().filter(it -> it.isPersonal()).map(it -> it.id()).orElse("");
   }
 
   private static boolean isShortLived() {
-    return RequestResolver.credential().filter(it -> !it.isPersonal()).isPresent();
+    return CurrentCall.credential().filter(it -> !it.isPersonal()).isPresent();
   }
 
   private static boolean isCurrent(String id) {
-    return RequestResolver.credential().filter(it -> it.id().equals(id)).isPresent();
+    return CurrentCall.credential().filter(it -> it.id().equals(id)).isPresent();
   }
 
   private Caller caller() {
@@ -455,13 +459,13 @@ public final class CredentialHandlers implements BindableService {
 
   /// Resolves the user whose credentials are managed. Only an administrator may name another user.
   private String user(String requestedName) {
-    String callerName = RequestResolver.identity().name();
+    String callerName = CurrentCall.identity().name();
     String name = requestedName.isEmpty() ? callerName : requestedName;
     if (!name.equals(callerName)) {
-      resolver.requireAdmin();
+      resolver.authorization().requireAdmin();
     }
     return resolver
-        .find(rows -> rows.user(name))
+        .find(rows -> rows.accounts().user(name))
         .orElseThrow(() -> RpcException.notFound("unknown user \"" + name + '"'))
         .name();
   }
@@ -476,7 +480,7 @@ public final class CredentialHandlers implements BindableService {
   private static void audit(String action, CredentialInfo info) {
     String credential = kind(info.getKind()).label() + '/' + info.getId();
     Audit.record(
-        RequestResolver.identity().principal(),
+        CurrentCall.identity().principal(),
         action + ' ' + info.getUser() + ' ' + credential,
         "done");
   }
@@ -488,7 +492,8 @@ public final class CredentialHandlers implements BindableService {
     }
     if (row.origin().limited()) {
       resolver.snapshot().namespaces().stream()
-          .filter(it -> row.origin().covers(it.id()) && resolver.isInScope(it.name()))
+          .filter(
+              it -> row.origin().covers(it.id()) && resolver.authorization().isInScope(it.name()))
           .forEach(it -> info.addMirroredNamespaces(it.name()));
     }
     return info.setLimited(row.origin().limited())

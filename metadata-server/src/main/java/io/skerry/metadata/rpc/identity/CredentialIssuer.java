@@ -7,6 +7,7 @@ import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
@@ -58,8 +59,8 @@ final class CredentialIssuer {
       return shared
           .keys()
           .ca(
-              rows.caKey().orElseThrow(RpcException::bootstrapping),
-              rows.caCertificate().orElseThrow());
+              rows.keys().caKey().orElseThrow(RpcException::bootstrapping),
+              rows.keys().caCertificate().orElseThrow());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot load the CA", e);
     }
@@ -69,13 +70,13 @@ final class CredentialIssuer {
   String move(PublicKey key) throws GeneralSecurityException {
     long now = shared.mutations().nowMillis();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
-    resolver.requireNotRevoked();
+    resolver.authentication().requireNotRevoked();
     CertificateAuthority ca = loadCa();
     PeerChain presented = PeerCertificate.CURRENT.get().chain();
     if (!presented.isTrustedBy(ca.trust())) {
       throw new RpcException(ErrorCode.UNAUTHENTICATED, TrustInterceptor.RETIRED);
     }
-    PeerIdentity identity = RequestResolver.identity();
+    PeerIdentity identity = CurrentCall.identity();
     long revokedAtMillis = rows.revokedAtMillis(identity.role(), identity.name());
     if (revokedAtMillis > 0) {
       requireEarlierRejoin(identity, revokedAtMillis, ca.trust().version());
@@ -84,7 +85,7 @@ final class CredentialIssuer {
     Instant issuedAt =
         Revocations.issueTime(
             Math.max(now - BACKDATE.toMillis(), revokedAtMillis), revokedAtMillis);
-    var issuance = CertificateAuthority.Issuance.renewable(issuedAt, RequestResolver.credential());
+    var issuance = CertificateAuthority.Issuance.renewable(issuedAt, CurrentCall.credential());
     String chain =
         ca.chain(ca.issue(identity, key, CertificateAuthority.hosts(presented.leaf()), issuance));
     Audit.record(identity.principal(), "RenewCertificate for CA " + ca.trust().version(), "done");
@@ -134,9 +135,9 @@ final class CredentialIssuer {
 
   /// Records a token that pins the new CA, which exempts it from the retirement of the previous CA.
   void recordToken(IssuedCredential.Kind kind, String principal, JoinToken token) {
-    TrustBundle trust = resolver.snapshot().trust().orElseThrow();
+    TrustBundle trust = resolver.snapshot().keys().trust().orElseThrow();
     if (trust.isRotating() && token.caFingerprint().equals(JoinToken.fingerprint(trust.newest()))) {
-      String source = RequestResolver.identity().principal() + " at " + callerHost();
+      String source = CurrentCall.identity().principal() + " at " + callerHost();
       record(
           new IssuedCredential(
               principal,

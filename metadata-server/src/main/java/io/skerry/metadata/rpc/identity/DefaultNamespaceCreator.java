@@ -5,8 +5,8 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
-import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.settings.NamespaceSettings;
@@ -54,12 +54,12 @@ public final class DefaultNamespaceCreator {
     if (rows.namespace(name).isPresent()) {
       return true;
     }
-    if (rows.nodes().stream().noneMatch(it -> it.role() == Role.STORAGE)) {
+    if (rows.topology().nodes().stream().noneMatch(it -> it.role() == Role.STORAGE)) {
       return false;
     }
     try {
       shared.mutations().submitWithoutSession(root, Caller.SERVICE, command(rows));
-      Audit.record(RequestResolver.identity().principal(), "CreateNamespace " + name, "done");
+      Audit.record(CurrentCall.identity().principal(), "CreateNamespace " + name, "done");
     } catch (RpcException e) {
       if (e.code() != ErrorCode.ALREADY_EXISTS) {
         throw e;
@@ -77,7 +77,7 @@ public final class DefaultNamespaceCreator {
         rootMode,
         /* blockBytes= */ 0,
         /* chunkBytes= */ 0,
-        shared.keys().newNamespaceKey(rows.macSecrets(), rows.masterVersion()),
+        shared.keys().newNamespaceKey(rows.keys().macSecrets(), rows.keys().masterVersion()),
         NamespaceSettings.EMPTY,
         /* dedicatedGroup= */ false,
         new VoterLiveness(List.of(), List.of()),

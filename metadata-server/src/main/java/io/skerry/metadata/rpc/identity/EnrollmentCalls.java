@@ -80,7 +80,7 @@ public final class EnrollmentCalls {
             new Node.Location(site, name),
             now + TOKEN_TTL.toMillis(),
             Optional.empty(),
-            shared.resolver().snapshot().newestMacSecret().version());
+            shared.resolver().snapshot().keys().newestMacSecret().version());
     shared
         .mutations()
         .submitWithoutSession(root, Caller.SERVICE, new Enroll(row, Sha256.of(key), now));

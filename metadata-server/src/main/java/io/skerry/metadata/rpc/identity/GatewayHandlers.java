@@ -10,6 +10,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -70,8 +71,8 @@ public final class GatewayHandlers implements BindableService {
         Credential.key(
             CredentialKind.DEVICE,
             Role.GATEWAY,
-            RequestResolver.identity().name(),
-            RequestResolver.deviceId());
+            CurrentCall.identity().name(),
+            CurrentCall.deviceId());
     mutations.submitWithoutSession(
         root,
         Caller.SERVICE,

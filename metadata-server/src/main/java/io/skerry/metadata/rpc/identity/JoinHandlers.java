@@ -182,7 +182,7 @@ public final class JoinHandlers implements BindableService {
             .filter(row -> row.isRedeemableBy(keyHash, mutations.nowMillis()))
             .orElseThrow(() -> refusal(found, keyHash));
     checkHosts(request, token);
-    if (token.role().isUser() && resolver.snapshot().user(token.name()).isEmpty()) {
+    if (token.role().isUser() && resolver.snapshot().accounts().user(token.name()).isEmpty()) {
       throw new RpcException(ErrorCode.TOKEN_REFUSED, "user " + token.name() + " does not exist");
     }
     // Before the redemption, so that a join at the very end of an overlap is still recorded.

@@ -14,6 +14,7 @@ import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -58,7 +59,8 @@ public final class JoinTokenIssuer {
 
   public CreateTokenReply create(CreateTokenRequest request) {
     GroupReplica root = resolver.root();
-    Caller caller = isForSelf(request) ? resolver.caller() : resolver.requireAdmin();
+    Caller caller =
+        isForSelf(request) ? resolver.caller() : resolver.authorization().requireAdmin();
     Role role = role(request);
     TokenSecret secret = TokenSecret.of(keys, resolver.snapshot(), request.getId());
 
@@ -75,7 +77,7 @@ public final class JoinTokenIssuer {
             ? MirrorAccount.of(secret.hash(), request.getName()).name()
             : request.getName();
     CredentialTerms terms =
-        resolver.terms(request.getNote(), ScopeMessages.scope(request.getScope()));
+        resolver.authorization().terms(request.getNote(), ScopeMessages.scope(request.getScope()));
     CreateToken command =
         new CreateToken(
             caller,
@@ -132,21 +134,22 @@ public final class JoinTokenIssuer {
 
   /// Returns whether a user's unlimited device or browser asks for a token for the same user.
   private boolean isForSelf(CreateTokenRequest request) {
-    PeerIdentity identity = RequestResolver.identity();
+    PeerIdentity identity = CurrentCall.identity();
     return identity.role() == Role.USER
         && (request.getRole() == WireEnum.ROLE.encode(Role.USER)
             || (request.getRole() == WireEnum.ROLE.encode(Role.OPERATOR) && isOperatorSession()))
         && request.getName().equals(identity.name())
         && Impersonation.CLAIM.get() == null
-        && RequestResolver.credential()
+        && CurrentCall.credential()
             .filter(it -> it.isPersonal() && it.scope().equals(TokenScope.FULL))
             .isPresent();
   }
 
   /// An operator from the identity provider manages devices with a user certificate.
   private boolean isOperatorSession() {
-    return RequestResolver.credential()
-        .flatMap(it -> resolver.snapshot().credential(CredentialKind.SESSION, it.id()))
+    return CurrentCall.credential()
+        .flatMap(
+            it -> resolver.snapshot().credentials().credential(CredentialKind.SESSION, it.id()))
         .filter(session -> session.role() == Role.OPERATOR)
         .isPresent();
   }
@@ -170,7 +173,7 @@ public final class JoinTokenIssuer {
       if (resolver.find(rows -> rows.namespace(request.getName())).isEmpty()) {
         throw RpcException.notFound("unknown namespace \"" + request.getName() + '"');
       }
-    } else if (role.isUser() && resolver.snapshot().user(request.getName()).isEmpty()) {
+    } else if (role.isUser() && resolver.snapshot().accounts().user(request.getName()).isEmpty()) {
       throw RpcException.notFound("unknown user \"" + request.getName() + "\"; create it first");
     }
     return role;
@@ -187,8 +190,8 @@ public final class JoinTokenIssuer {
   }
 
   private static boolean hasServer(RootGroupSnapshot rows, String name) {
-    return rows.peer(name).filter(Peer::isMember).isPresent()
-        || rows.nodes().stream().anyMatch(node -> node.name().equals(name));
+    return rows.topology().peer(name).filter(Peer::isMember).isPresent()
+        || rows.topology().nodes().stream().anyMatch(node -> node.name().equals(name));
   }
 
   private static String label(String text, String defaultValue) {

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -85,7 +86,7 @@ final class LinkExchange {
 
   private static void audit(String action, Credential link, String result) {
     Audit.record(
-        RequestResolver.identity().principal(),
+        CurrentCall.identity().principal(),
         action + ' ' + link.name() + ' ' + link.kind().label() + '/' + link.id(),
         result);
   }

@@ -18,6 +18,7 @@ import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -90,7 +91,7 @@ public final class LinkHandlers implements BindableService {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED, "only a user's own device or browser can create links");
     }
-    String console = resolver.linearizableSnapshot().consoleUrl();
+    String console = resolver.linearizableSnapshot().credentials().consoleUrl();
     if (console.isEmpty()) {
       throw new RpcException(
           ErrorCode.NOT_SUPPORTED,
@@ -143,7 +144,7 @@ public final class LinkHandlers implements BindableService {
     if (request.getSeed().size() != SEED_BYTES) {
       throw RpcException.invalid("the seed has an invalid length");
     }
-    return LinkSecrets.secret(RequestResolver.identity().name(), request.getSeed().toByteArray());
+    return LinkSecrets.secret(CurrentCall.identity().name(), request.getSeed().toByteArray());
   }
 
   private static long linkId(String secret) {
@@ -189,16 +190,16 @@ public final class LinkHandlers implements BindableService {
     return new Credential(
         Credential.idOf(hash),
         Role.USER,
-        RequestResolver.identity().name(),
+        CurrentCall.identity().name(),
         now,
         now + ttl.toMillis(),
-        resolver.terms(request.getNote(), target.scope()),
+        resolver.authorization().terms(request.getNote(), target.scope()),
         new Credential.Link(hash, target.file(), password));
   }
 
   private static boolean isPersonal() {
     return Impersonation.CLAIM.get() == null
-        && RequestResolver.credential().map(PresentedCredential::isPersonal).orElse(true);
+        && CurrentCall.credential().map(PresentedCredential::isPersonal).orElse(true);
   }
 
   private ListLinksReply list(ListLinksRequest request) {
@@ -211,11 +212,11 @@ public final class LinkHandlers implements BindableService {
     List<LinkInfo> found = new ArrayList<>();
     for (Namespace namespace : rows.namespaces()) {
       List<Credential> links =
-          rows.links(namespace.name()).stream()
+          rows.credentials().links(namespace.name()).stream()
               .filter(it -> it.isValidAt(now) && it.id().compareTo(request.getAfter()) > 0)
               .toList();
       if (!links.isEmpty()
-          && resolver.isInScope(namespace.name())
+          && resolver.authorization().isInScope(namespace.name())
           && overlap('/' + namespace.name(), request.getPath())) {
 
         calls

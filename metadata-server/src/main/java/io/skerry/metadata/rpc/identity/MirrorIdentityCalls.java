@@ -10,6 +10,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -32,14 +33,14 @@ public final class MirrorIdentityCalls {
   }
 
   public ListMirrorIdentitiesReply list(RootGroupSnapshot rows) {
-    var _ = resolver.requireAdminOrOperator();
+    var _ = resolver.authorization().requireAdminOrOperator();
     ListMirrorIdentitiesReply.Builder reply = ListMirrorIdentitiesReply.newBuilder();
-    for (User identity : rows.mirrorIdentities()) {
+    for (User identity : rows.accounts().mirrorIdentities()) {
       if (identity.revokedAtMillis() == 0) {
         reply.addIdentities(MirrorIdentityInfo.newBuilder().setName(identity.name()));
       }
     }
-    for (Token token : rows.mirrorTokens(mutations.nowMillis())) {
+    for (Token token : rows.credentials().mirrorTokens(mutations.nowMillis())) {
       if (token.use().isEmpty()) {
         reply.addIdentities(
             MirrorIdentityInfo.newBuilder()
@@ -53,7 +54,9 @@ public final class MirrorIdentityCalls {
   public MutationReply revoke(RevokeMirrorIdentityRequest request) {
     GroupReplica root = resolver.root();
     Caller caller =
-        RequestResolver.mirrorNamespace().isPresent() ? resolver.caller() : resolver.requireAdmin();
+        CurrentCall.mirrorNamespace().isPresent()
+            ? resolver.caller()
+            : resolver.authorization().requireAdmin();
     MirrorAccount account = account(request.getPrincipal());
     ClientCommand command =
         new RevokeMirrorIdentity(mutations.nowMillis(), caller, account, request.getLinkDeleted());

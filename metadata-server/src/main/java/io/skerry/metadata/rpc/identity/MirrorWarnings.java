@@ -102,10 +102,10 @@ final class MirrorWarnings {
   private List<String> creation(CheckAccountChangeRequest change, String name, String command) {
     List<Integer> gids =
         Stream.concat(groups(name).stream(), change.getGroupsList().stream())
-            .flatMap(it -> rows.userGroup(it).stream())
+            .flatMap(it -> rows.accounts().userGroup(it).stream())
             .map(UserGroup::gid)
             .toList();
-    Optional<User> known = rows.user(name);
+    Optional<User> known = rows.accounts().user(name);
     User user = known.orElseGet(() -> new User(name, PosixId.MAX, PosixId.MAX, gids));
     String namespace = change.getNamespace();
     return primaries(it ->
@@ -127,8 +127,8 @@ final class MirrorWarnings {
 
   /// Only a primary sends its own users to the partner.
   private boolean isFormerPrimary(MirrorConfig link) {
-    return rows.users().stream()
-        .flatMap(it -> rows.linkedAccount(false, it.uid()).stream())
+    return rows.accounts().users().stream()
+        .flatMap(it -> rows.accounts().linkedAccount(false, it.uid()).stream())
         .anyMatch(it ->
             !it.hasHome(link.peer().clusterId())
                 && it.hasHome(rows.clusterId())
@@ -153,7 +153,7 @@ final class MirrorWarnings {
                 .anyMatch(it -> it.hasHome(peer.clusterId())),
         (peer, user) ->
             ShellCommand.of("skerry user groups %s %s", user, list(namesAt(peer, after)))
-                + (rows.importedProviderAccount(name).isPresent()
+                + (rows.accounts().importedProviderAccount(name).isPresent()
                         && user(name).filter(it -> it.hasHome(peer.clusterId())).isPresent()
                     ? " (omit the groups that the identity provider grants)"
                     : ""));
@@ -161,7 +161,7 @@ final class MirrorWarnings {
 
   /// Links do not carry the ranges of merged accounts.
   private List<String> impersonation(String name, List<IdRange> after) {
-    List<IdRange> before = rows.user(name).map(User::impersonatedUids).orElse(List.of());
+    List<IdRange> before = rows.accounts().user(name).map(User::impersonatedUids).orElse(List.of());
     return repetition(
         user(name).filter(it -> it.keys().size() == 1),
         _ -> !before.equals(after),
@@ -284,26 +284,30 @@ final class MirrorWarnings {
   }
 
   private Optional<LinkedAccount> user(String name) {
-    return rows.user(name)
-        .flatMap(it -> rows.linkedAccount(false, it.uid()))
+    return rows.accounts()
+        .user(name)
+        .flatMap(it -> rows.accounts().linkedAccount(false, it.uid()))
         .filter(it -> !it.partners().isEmpty());
   }
 
   private Optional<LinkedAccount> group(String name) {
-    return rows.userGroup(name).flatMap(it -> rows.linkedAccount(true, it.gid()));
+    return rows.accounts()
+        .userGroup(name)
+        .flatMap(it -> rows.accounts().linkedAccount(true, it.gid()));
   }
 
   private List<String> groups(String user) {
-    return rows.user(user).stream()
+    return rows.accounts().user(user).stream()
         .flatMap(it -> it.groups().stream())
-        .map(rows::groupName)
+        .map(rows.accounts()::groupName)
         .toList();
   }
 
   private List<String> manualGroups(String user) {
-    return rows.providerAccount(user)
-        .filter(_ -> rows.importedProviderAccount(user).isEmpty())
-        .map(it -> it.manualGroups().stream().map(rows::groupName).toList())
+    return rows.accounts()
+        .providerAccount(user)
+        .filter(_ -> rows.accounts().importedProviderAccount(user).isEmpty())
+        .map(it -> it.manualGroups().stream().map(rows.accounts()::groupName).toList())
         .orElseGet(() -> groups(user));
   }
 

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.security.S3Proof;
@@ -76,13 +77,14 @@ final class S3KeyExchange {
     // Version 2 requests all come here, but disclose nothing unless they get a certificate.
     if (!request.getPublicKey().isEmpty() || !proof.scope().isEmpty()) {
       String action = "AuthenticateKey " + key.name() + ' ' + key.kind().label() + '/' + key.id();
-      Audit.record(RequestResolver.identity().principal(), action, "done");
+      Audit.record(CurrentCall.identity().principal(), action, "done");
     }
     return reply.build();
   }
 
   private Optional<Signer> stored(RootGroupSnapshot rows, AuthenticateKeyRequest request) {
-    return rows.credential(CredentialKind.S3_KEY, request.getAccessKeyId())
+    return rows.credentials()
+        .credential(CredentialKind.S3_KEY, request.getAccessKeyId())
         .map(key -> new Signer(key, secret(rows, key)));
   }
 
@@ -92,12 +94,13 @@ final class S3KeyExchange {
     if (key == null || !key.isValidAt(nowMillis)) {
       return Optional.empty();
     }
-    return rows.macSecrets().stream()
+    return rows.keys().macSecrets().stream()
         .filter(mac -> mac.version() == key.macVersion())
         .findFirst()
         .map(mac -> shared.keys().temporaryS3Secret(mac, request.getAccessKeyId(), key))
         .flatMap(secret ->
-            rows.credential(CredentialKind.WORKLOAD, key.binding())
+            rows.credentials()
+                .credential(CredentialKind.WORKLOAD, key.binding())
                 .map(binding -> new Signer(binding, secret)));
   }
 
@@ -105,7 +108,9 @@ final class S3KeyExchange {
     String secret = secrets.get(key.id());
     if (secret == null) {
       secret = shared.keys().s3Secret(key.wrappedSecret());
-      secrets.keySet().removeIf(id -> rows.credential(CredentialKind.S3_KEY, id).isEmpty());
+      secrets
+          .keySet()
+          .removeIf(id -> rows.credentials().credential(CredentialKind.S3_KEY, id).isEmpty());
       secrets.put(key.id(), secret);
     }
     return secret;

@@ -4,6 +4,7 @@ import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.security.CertificateAuthority;
@@ -38,7 +39,7 @@ public final class ServerCertificates {
   /// request contains the current one. A failed renewal is logged and does not fail the heartbeat.
   public HeartbeatReply withRenewal(
       HeartbeatRequest request, PeerIdentity caller, HeartbeatReply reply) {
-    Optional<TrustBundle> trust = resolver.snapshot().trust();
+    Optional<TrustBundle> trust = resolver.snapshot().keys().trust();
     if (trust.isEmpty() || reply.getRemoved()) {
       return reply;
     }
@@ -73,7 +74,7 @@ public final class ServerCertificates {
     CertificateAuthority ca = issuer.loadCa();
     String chain =
         ca.chain(ca.renew(presented.chain().leaf(), now.minus(CredentialIssuer.BACKDATE)));
-    Audit.record(RequestResolver.identity().principal(), "RenewCertificate", "done");
+    Audit.record(CurrentCall.identity().principal(), "RenewCertificate", "done");
     return chain;
   }
 }

@@ -81,7 +81,8 @@ final class SessionCalls {
         AuthenticateBrowserReply.newBuilder()
             .setCertificate(issuer.issue(rows, session, request.getPublicKey(), now));
     // The operator role has no file access, but this person is also an ordinary user.
-    if (session.role() == Role.OPERATOR && rows.providerAccount(session.name()).isPresent()) {
+    if (session.role() == Role.OPERATOR
+        && rows.accounts().providerAccount(session.name()).isPresent()) {
       reply.setUserCertificate(
           issuer.issue(rows, session.withRole(Role.USER), request.getPublicKey(), now));
     }
@@ -121,7 +122,8 @@ final class SessionCalls {
   }
 
   static Optional<Credential> find(RootGroupSnapshot rows, String hash) {
-    return rows.credential(CredentialKind.SESSION, Credential.idOf(hash))
+    return rows.credentials()
+        .credential(CredentialKind.SESSION, Credential.idOf(hash))
         .filter(it -> it.detail().equals(new Credential.Session(hash)));
   }
 

@@ -130,7 +130,7 @@ final class SignInCalls {
   }
 
   private boolean isKnown(ProviderAccount.Person person) {
-    return resolver.snapshot().providerAccounts().stream()
+    return resolver.snapshot().accounts().providerAccounts().stream()
         .anyMatch(it -> it.person().equals(person));
   }
 
@@ -182,7 +182,7 @@ final class SignInCalls {
     BlockingPolicy.requireBlockingThread();
     var _ = resolver.root();
     var _ = resolver.caller();
-    return resolver.snapshot().provider();
+    return resolver.snapshot().accounts().provider();
   }
 
   private <T> T call(IdentityProvider provider, ProviderCall<T> call) {

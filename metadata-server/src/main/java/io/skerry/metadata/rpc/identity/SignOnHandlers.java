@@ -86,12 +86,13 @@ public final class SignOnHandlers implements BindableService {
   /// Returns the row for settings that work.
   private IdentityProvider tested(ProviderSettings settings, String newSecret) {
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
-    Optional<IdentityProvider> current = rows.provider();
+    Optional<IdentityProvider> current = rows.accounts().provider();
     requireValid(settings, newSecret, current);
     WrappedKey wrapped =
         current
             .map(IdentityProvider::tokenKey)
-            .orElseGet(() -> keys.newNamespaceKey(rows.macSecrets(), rows.masterVersion()));
+            .orElseGet(
+                () -> keys.newNamespaceKey(rows.keys().macSecrets(), rows.keys().masterVersion()));
     KeyWrap key = keys.unwrapKey(wrapped);
     String secret =
         newSecret.isEmpty()
@@ -131,14 +132,16 @@ public final class SignOnHandlers implements BindableService {
 
   private ProviderReply describe() {
     var _ = resolver.root();
-    var _ = resolver.requireAdminOrOperator();
+    var _ = resolver.authorization().requireAdminOrOperator();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
     var reply =
         ProviderReply.newBuilder()
-            .setConsoleUrl(rows.consoleUrl())
-            .setAccounts(rows.providerAccounts().size())
+            .setConsoleUrl(rows.credentials().consoleUrl())
+            .setAccounts(rows.accounts().providerAccounts().size())
             .setProblem(access.problem().orElse(""));
-    rows.provider().ifPresent(it -> reply.setSettings(ProviderMessages.message(it.settings())));
+    rows.accounts()
+        .provider()
+        .ifPresent(it -> reply.setSettings(ProviderMessages.message(it.settings())));
     return reply.build();
   }
 
@@ -159,6 +162,7 @@ public final class SignOnHandlers implements BindableService {
     RootGroupSnapshot before = resolver.snapshot();
     var person =
         before
+            .accounts()
             .provider()
             .map(it -> new ProviderAccount.Person(it.settings().issuer(), request.getSubject()));
     change(
@@ -167,7 +171,7 @@ public final class SignOnHandlers implements BindableService {
         caller -> new LinkAccount(mutations.nowMillis(), caller, user, request.getSubject()));
     return LinkAccountReply.newBuilder()
         .setPreviousUser(
-            before.providerAccounts().stream()
+            before.accounts().providerAccounts().stream()
                 .filter(it -> person.equals(Optional.of(it.person())) && !it.user().equals(user))
                 .map(ProviderAccount::user)
                 .findAny()
@@ -191,7 +195,7 @@ public final class SignOnHandlers implements BindableService {
             action,
             () -> {
               GroupReplica root = resolver.root();
-              Caller caller = resolver.requireAdmin();
+              Caller caller = resolver.authorization().requireAdmin();
               return mutations.submit(root, caller, id, command.apply(caller));
             });
   }

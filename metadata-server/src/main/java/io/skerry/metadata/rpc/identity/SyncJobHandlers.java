@@ -13,6 +13,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.admission.PerUserRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -63,12 +64,12 @@ public final class SyncJobHandlers implements BindableService {
     BlockingPolicy.requireBlockingThread(); // a later restart would count the report twice
     GroupReplica root = resolver.root();
     Caller caller = caller();
-    String user = RequestResolver.identity().name();
+    String user = CurrentCall.identity().name();
     if (!reports.tryAcquire(user, System.nanoTime())) {
       throw new RpcException(
           ErrorCode.QUOTA_EXCEEDED, user + " reports sync jobs too often; retry later");
     }
-    resolver.requireCarried(namespaceOf(report.getPath()));
+    resolver.authorization().requireCarried(namespaceOf(report.getPath()));
     requireAccessible(root, user, report.getJobId());
     mutations.submitWithoutSession(
         root, caller, new ReportSyncJob(mutations.nowMillis(), user, status(report)));
@@ -77,15 +78,15 @@ public final class SyncJobHandlers implements BindableService {
 
   private ListSyncJobsReply list(ListSyncJobsRequest request) {
     GroupReplica root = resolver.root();
-    String user = RequestResolver.identity().name();
+    String user = CurrentCall.identity().name();
     RowRange<SyncJob> range =
-        caller().superuser() || RequestResolver.isOperator()
+        caller().superuser() || CurrentCall.isOperator()
             ? SyncJob.all().after(SyncJob.key(request.getAfterUser(), request.getAfterJobId()))
             : SyncJob.of(user).after(SyncJob.key(user, request.getAfterJobId()));
-    boolean limited = resolver.carriedNamespaces().isPresent();
+    boolean limited = resolver.authorization().carriedNamespaces().isPresent();
     List<SyncJob> page =
         calls.read(root, view -> view.scan(range, limited ? Integer.MAX_VALUE : PAGE_SIZE)).stream()
-            .filter(job -> resolver.isInScope(namespaceOf(job.status().path())))
+            .filter(job -> resolver.authorization().isInScope(namespaceOf(job.status().path())))
             .limit(PAGE_SIZE)
             .toList();
     long now = mutations.nowMillis();
@@ -98,8 +99,7 @@ public final class SyncJobHandlers implements BindableService {
   private RemoveSyncJobReply remove(RemoveSyncJobRequest request) {
     GroupReplica root = resolver.root();
     Caller caller = caller();
-    String user =
-        request.getUser().isEmpty() ? RequestResolver.identity().name() : request.getUser();
+    String user = request.getUser().isEmpty() ? CurrentCall.identity().name() : request.getUser();
     requireAccessible(root, user, request.getJobId());
     mutations.submit(
         root, caller, request.getId(), new RemoveSyncJob(caller, user, request.getJobId()));
@@ -109,10 +109,11 @@ public final class SyncJobHandlers implements BindableService {
 
   /// Keeps a credential from a mirror partner away from the records of other namespaces.
   private void requireAccessible(GroupReplica root, String user, String id) {
-    if (resolver.carriedNamespaces().isPresent()) {
+    if (resolver.authorization().carriedNamespaces().isPresent()) {
       calls
           .read(root, view -> view.get(SyncJob.key(user, id)))
-          .ifPresent(job -> resolver.requireCarried(namespaceOf(job.status().path())));
+          .ifPresent(
+              job -> resolver.authorization().requireCarried(namespaceOf(job.status().path())));
     }
   }
 

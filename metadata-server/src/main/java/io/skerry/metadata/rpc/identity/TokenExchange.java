@@ -80,7 +80,7 @@ final class TokenExchange {
 
   /// A token names its user as the cluster that created it does.
   private Optional<Holder> renamedHolder(GroupReplica root, String user, String hash) {
-    List<String> names = resolver.snapshot().namesAtOtherSites(user);
+    List<String> names = resolver.snapshot().accounts().namesAtOtherSites(user);
     return calls.readApplied(
         root,
         view ->
@@ -104,7 +104,8 @@ final class TokenExchange {
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
     String keyHash = Sha256.hex(key.getEncoded());
     Credential device =
-        rows.credential(CredentialKind.DEVICE, request.getDeviceId())
+        rows.credentials()
+            .credential(CredentialKind.DEVICE, request.getDeviceId())
             .filter(it -> it.origin().isImported())
             .filter(it -> it.detail().equals(Credential.Device.of(keyHash)))
             .orElseThrow(() ->

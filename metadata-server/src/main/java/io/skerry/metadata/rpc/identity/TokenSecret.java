@@ -16,12 +16,12 @@ import io.skerry.proto.types.Sha256;
 record TokenSecret(KeyRing keys, Secret mac, RequestKey request) {
   /// Uses the newest MAC secret, so that the token outlasts a running rotation.
   static TokenSecret of(KeyRing keys, RootGroupSnapshot rows, RequestId id) {
-    return new TokenSecret(keys, rows.newestMacSecret(), RequestMapper.request(id));
+    return new TokenSecret(keys, rows.keys().newestMacSecret(), RequestMapper.request(id));
   }
 
   /// Returns the secret that was registered; a rotation may have begun since the first attempt.
   TokenSecret registered(GroupCalls.Applied applied, RootGroupSnapshot rows) {
-    return rows.macSecrets().stream()
+    return rows.keys().macSecrets().stream()
         .filter(it -> it.version() == applied.id())
         .findFirst()
         .map(it -> new TokenSecret(keys, it, request))

@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -41,7 +42,7 @@ public final class UserCertificates {
     Instant now = Instant.ofEpochMilli(mutations.nowMillis());
     var _ = resolver.linearizableSnapshot();
     resolver.caller();
-    PeerIdentity identity = RequestResolver.identity();
+    PeerIdentity identity = CurrentCall.identity();
     PeerCertificate current = PeerCertificate.CURRENT.get();
     if (identity.role().isServer()
         || Impersonation.CLAIM.get() != null

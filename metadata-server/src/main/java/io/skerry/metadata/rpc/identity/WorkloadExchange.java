@@ -11,8 +11,8 @@ import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.admission.FailureRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
-import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.proto.rpc.IssueTemporaryKeyReply;
 import io.skerry.proto.rpc.IssueTemporaryKeyRequest;
 import io.skerry.proto.rpc.JoinReply;
@@ -83,13 +83,13 @@ final class WorkloadExchange {
     Accepted accepted = accept("IssueTemporaryKey", request.getUser(), request.getWorkloadToken());
     Credential binding = accepted.binding();
     var _ = DefaultNamespaceCreator.forBuckets(shared).createIfMissing(root);
-    Secret mac = accepted.rows().newestMacSecret();
+    Secret mac = accepted.rows().keys().newestMacSecret();
     long expires = Math.min(accepted.nowMillis() + ttlMillis, binding.expiresAtMillis());
     TemporaryKey key = new TemporaryKey(binding.id(), mac.version(), expires);
     // Some SDKs cache signing keys by access key ID, so each secret needs its own.
     String accessKeyId = "SKRT" + HexFormat.of().withUpperCase().toHexDigits(random.nextLong());
     Audit.record(
-        RequestResolver.identity().principal(),
+        CurrentCall.identity().principal(),
         "IssueTemporaryKey %s %s %s"
             .formatted(binding.name(), name(binding), request.getSessionName()),
         "done");
@@ -113,7 +113,8 @@ final class WorkloadExchange {
       if (suspension.isPresent()) {
         throw new RpcException(ErrorCode.TOKEN_REFUSED, suspension.get());
       }
-      return rows.credential(CredentialKind.WORKLOAD, verified.id())
+      return rows.credentials()
+          .credential(CredentialKind.WORKLOAD, verified.id())
           .filter(it -> it.isValidAt(now))
           .map(it -> new Accepted(it, rows, now))
           .orElseThrow(
@@ -130,9 +131,9 @@ final class WorkloadExchange {
   private Credential verify(String user, String token) {
     try {
       RootGroupSnapshot rows = shared.resolver().linearizableSnapshot();
-      List<Credential> bindings = new ArrayList<>(rows.workloads(user));
-      rows.namesAtOtherSites(user).stream()
-          .flatMap(name -> rows.workloads(name).stream())
+      List<Credential> bindings = new ArrayList<>(rows.credentials().workloads(user));
+      rows.accounts().namesAtOtherSites(user).stream()
+          .flatMap(name -> rows.credentials().workloads(name).stream())
           .filter(it -> it.origin().isImported())
           .forEach(bindings::add);
       return verifier.verify(bindings, token);

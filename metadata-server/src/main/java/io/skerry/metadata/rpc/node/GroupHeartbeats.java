@@ -9,6 +9,7 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -56,8 +57,8 @@ final class GroupHeartbeats {
 
   GroupHeartbeatReply handle(GroupHeartbeatRequest request) {
     GroupReplica replica = resolver.leader(request.getGroup());
-    resolver.requireNotRevoked();
-    Node node = checkNode(request, RequestResolver.identity());
+    resolver.authentication().requireNotRevoked();
+    Node node = checkNode(request, CurrentCall.identity());
     checkLimits(request);
     // First, because a receipt ends the fetch and may permit a deletion.
     rejectSources(replica, node, request);
@@ -92,7 +93,7 @@ final class GroupHeartbeats {
           "incarnation mismatch: the cluster is at incarnation " + leader.incarnation());
     }
     return resolver
-        .find(rows -> rows.node(request.getNode()))
+        .find(rows -> rows.topology().node(request.getNode()))
         .filter(node -> node.role() == Role.STORAGE && identity.role() == Role.STORAGE)
         .filter(node -> node.name().equals(identity.name()))
         .orElseThrow(() ->
@@ -139,7 +140,7 @@ final class GroupHeartbeats {
           .addKeyValue(
               "sources",
               sources.stream()
-                  .flatMap(it -> resolver.snapshot().node(it.node()).stream())
+                  .flatMap(it -> resolver.snapshot().topology().node(it.node()).stream())
                   .map(Node::name)
                   .distinct()
                   .toList())

@@ -21,6 +21,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -103,10 +104,10 @@ public final class MembershipHandlers implements BindableService {
   }
 
   private AcquireBandwidthReply acquireBandwidth(AcquireBandwidthRequest request) {
-    if (RequestResolver.identity().role() != Role.STORAGE) {
+    if (CurrentCall.identity().role() != Role.STORAGE) {
       throw new RpcException(ErrorCode.ROLE_REFUSED, "only storage nodes serve reads");
     }
-    resolver.requireNotRevoked();
+    resolver.authentication().requireNotRevoked();
     int wanted = Math.max(0, request.getBytes());
     long granted =
         resolver
@@ -118,7 +119,7 @@ public final class MembershipHandlers implements BindableService {
   }
 
   private HeartbeatReply heartbeat(HeartbeatRequest request) {
-    PeerIdentity identity = RequestResolver.identity();
+    PeerIdentity identity = CurrentCall.identity();
     checkIdentity(request, identity);
     GroupReplica root = resolver.root();
     leader
@@ -214,7 +215,7 @@ public final class MembershipHandlers implements BindableService {
                   WireEnum.ROLE.find(request.getRole()).map(Role::label).orElse("?"),
                   request.getName()));
     }
-    resolver.requireNotRevoked();
+    resolver.authentication().requireNotRevoked();
   }
 
   /// Returns the format level that the server supports, rejecting the heartbeat if it is too low.
@@ -261,6 +262,7 @@ public final class MembershipHandlers implements BindableService {
     Optional<Node> existing =
         resolver
             .snapshot()
+            .topology()
             .nodeIncludingRemoved(role, request.getName())
             .filter(node -> !node.isRemoved());
     if (existing.isEmpty()) {
@@ -342,20 +344,24 @@ public final class MembershipHandlers implements BindableService {
       resolver.snapshot().storeDescriptors().forEach(store -> reply.addStores(store.toProto()));
     }
     if (role == Role.STORAGE) {
-      for (Secret secret : resolver.snapshot().macSecrets()) {
+      for (Secret secret : resolver.snapshot().keys().macSecrets()) {
         reply.addMacKeys(
             MacKey.newBuilder()
                 .setVersion(secret.version())
                 .setCapabilityKey(ByteString.copyFrom(keys.capabilityKey(secret, node)))
                 .setReceiptKey(ByteString.copyFrom(keys.receiptKey(secret, node))));
       }
-      resolver.snapshot().revokedUsers().forEach((name, at) -> addIfRecent(reply, name, at));
-      for (Node other : resolver.snapshot().nodes()) {
+      resolver
+          .snapshot()
+          .accounts()
+          .revokedUsers()
+          .forEach((name, at) -> addIfRecent(reply, name, at));
+      for (Node other : resolver.snapshot().topology().nodes()) {
         if (other.revokedAtMillis() != 0) {
           addIfRecent(reply, other.principal(), other.revokedAtMillis());
         }
       }
-      resolver.snapshot().revokedCredentials().stream()
+      resolver.snapshot().credentials().revokedCredentials().stream()
           .filter(token -> isRecentRevocation(token.atMillis()))
           .forEach(token -> reply.addRevokedTokens(token.id()));
       reply.setScrubPaused(resolver.isPaused(Job.SCRUB));
@@ -375,7 +381,7 @@ public final class MembershipHandlers implements BindableService {
           request.getProbeResult().getReachable());
     }
     return probes
-        .next(request.getName(), resolver.snapshot().nodes())
+        .next(request.getName(), resolver.snapshot().topology().nodes())
         .map(it ->
             NodeAddress.newBuilder()
                 .setNode(it.id())

@@ -38,12 +38,12 @@ final class PeerCalls {
 
   /// Returns whether the cluster is bootstrapped and has no metadata server with this name.
   boolean isJoining(String name) {
-    return !resolver.snapshot().peersIncludingRemoved().isEmpty()
-        && resolver.snapshot().peer(name).isEmpty();
+    return !resolver.snapshot().topology().peersIncludingRemoved().isEmpty()
+        && resolver.snapshot().topology().peer(name).isEmpty();
   }
 
   HeartbeatReply reply(HeartbeatRequest request, HeartbeatTracker.Report report) {
-    Optional<Peer> existing = resolver.snapshot().peer(request.getName());
+    Optional<Peer> existing = resolver.snapshot().topology().peer(request.getName());
     HeartbeatReply.Builder reply =
         HeartbeatReply.newBuilder()
             .setFormatLevel(resolver.snapshot().formatLevel())
@@ -96,7 +96,7 @@ final class PeerCalls {
   /// Returns a wrapped secret for the joining server to test its master key on. The Raft log would
   /// give it the same bytes anyway.
   private ByteString keyCheck() {
-    return ByteString.copyFrom(KeyRing.signing(resolver.snapshot().macSecrets()).wrapped());
+    return ByteString.copyFrom(KeyRing.signing(resolver.snapshot().keys().macSecrets()).wrapped());
   }
 
   private void register(HeartbeatRequest request) {

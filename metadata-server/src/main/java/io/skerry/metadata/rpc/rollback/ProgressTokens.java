@@ -17,6 +17,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -75,13 +76,13 @@ public final class ProgressTokens {
   public ByteString exchange(ByteString presented) {
     BlockingPolicy.requireBlockingThread();
     RootGroupSnapshot rows = resolver.snapshot();
-    if (rows.macSecrets().isEmpty()) {
+    if (rows.keys().macSecrets().isEmpty()) {
       return ByteString.EMPTY;
     }
     ProgressToken token = parse(presented);
     checkSuccession(rows, token);
     Optional<ProgressClaim> claim =
-        rows.macSecrets().stream()
+        rows.keys().macSecrets().stream()
             .flatMap(
                 mac -> ProgressCipher.open(keys.progressTokenKey(mac), token.getSealed()).stream())
             .findFirst();
@@ -90,12 +91,12 @@ public final class ProgressTokens {
     if (claim.filter(it -> it.getPositionsList().equals(current.getPositionsList())).isPresent()) {
       return ByteString.EMPTY;
     }
-    byte[] key = keys.progressTokenKey(KeyRing.signing(rows.macSecrets()));
+    byte[] key = keys.progressTokenKey(KeyRing.signing(rows.keys().macSecrets()));
     return ProgressToken.newBuilder()
         .setSealed(ProgressCipher.seal(key, current))
         .setWithdrawalSequence(current.getWithdrawals().getTo().getSequence())
         .addAllSuccessionProofs(
-            rows.macRotation().successionProofs().stream().map(ByteString::fromHex).toList())
+            rows.keys().macRotation().successionProofs().stream().map(ByteString::fromHex).toList())
         .build()
         .toByteString();
   }
@@ -115,7 +116,7 @@ public final class ProgressTokens {
         claim.addPositions(RollbackRows.message(LogPosition.of(view)));
         if (replica.group() == 0) {
           if (WithdrawalLog.isEnabled(view)) {
-            boolean admin = RequestResolver.identity().role() == Role.ADMIN;
+            boolean admin = CurrentCall.identity().role() == Role.ADMIN;
             claim.setWithdrawals((admin ? longTail : shortTail).of(view));
           }
           claim
@@ -171,11 +172,11 @@ public final class ProgressTokens {
   }
 
   private void checkSuccession(RootGroupSnapshot rows, ProgressToken token) {
-    Secret newest = rows.newestMacSecret();
+    Secret newest = rows.keys().newestMacSecret();
     byte[] proof = keys.successionProof(newest);
     if (token.getSuccessionProofsList().stream()
             .anyMatch(it -> MessageDigest.isEqual(proof, it.toByteArray()))
-        && resolver.linearizableSnapshot().newestMacSecret().version() == newest.version()) {
+        && resolver.linearizableSnapshot().keys().newestMacSecret().version() == newest.version()) {
       // The proof has no time, so its entry is what keeps it from being used twice.
       var entry = new RevocationEntry(-newest.version(), 0, WithdrawalRecorder.ROTATE_MAC);
       if (!resolver.snapshot().rollback().knows(entry)) {
@@ -193,7 +194,7 @@ public final class ProgressTokens {
   }
 
   private static String witness() {
-    return RequestResolver.identity().principal();
+    return CurrentCall.identity().principal();
   }
 
   private void record(

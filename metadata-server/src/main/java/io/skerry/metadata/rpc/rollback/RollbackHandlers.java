@@ -14,6 +14,7 @@ import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -56,7 +57,7 @@ public final class RollbackHandlers implements BindableService {
   }
 
   private ProgressExchange exchange(ProgressExchange request) {
-    resolver.requireNotRevoked();
+    resolver.authentication().requireNotRevoked();
     return ProgressExchange.newBuilder().setToken(tokens.exchange(request.getToken())).build();
   }
 
@@ -70,7 +71,7 @@ public final class RollbackHandlers implements BindableService {
     if (request.getToken().size() > ProgressTokens.MAX_BYTES) {
       throw RpcException.invalid("the progress token is too large");
     }
-    String identity = RequestResolver.identity().name();
+    String identity = CurrentCall.identity().name();
     if (!request.getToken().isEmpty()) {
       var row =
           new PartnerToken(
@@ -97,7 +98,7 @@ public final class RollbackHandlers implements BindableService {
         "EndReview",
         () -> {
           GroupReplica root = resolver.root();
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           return mutations.submit(root, caller, request.getId(), new EndReview(caller)).toReply();
         });
   }
@@ -108,7 +109,7 @@ public final class RollbackHandlers implements BindableService {
         "AcknowledgeRollback" + (request.getForce() ? " force" : ""),
         () -> {
           GroupReplica root = resolver.root();
-          Caller caller = resolver.requireAdmin();
+          Caller caller = resolver.authorization().requireAdmin();
           if (!request.getConfirmed()
               && root.readApplied(view -> view.rollback().pausesGarbageCollection())) {
             requireNoUnknownBackups(resolver.snapshot());

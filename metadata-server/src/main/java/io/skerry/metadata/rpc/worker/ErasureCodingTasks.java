@@ -103,7 +103,7 @@ final class ErasureCodingTasks {
             1,
             random.nextLong(),
             request.getAvoidNodesList(),
-            resolver.snapshot().mapVersion());
+            resolver.snapshot().topology().mapVersion());
     Namespace.ErasureRule rule = due.get().rule();
     AllocateStripe command =
         new AllocateStripe(caller, due.get().namespace().id(), rule.scheme(), allocation);

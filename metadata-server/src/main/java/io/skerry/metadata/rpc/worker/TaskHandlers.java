@@ -259,7 +259,7 @@ public final class TaskHandlers implements BindableService {
         count,
         random.nextLong(),
         request.getAvoidNodesList(),
-        resolver.snapshot().mapVersion());
+        resolver.snapshot().topology().mapVersion());
   }
 
   private Optional<ErasureCodingTasks.Stripe> allocateStripe(

@@ -111,7 +111,7 @@ class P5CredentialImportTest {
     apply(from("a", "s3"), offer(token));
     apply(from("a", "data"), offer());
 
-    assertTrue(snapshot().isCredentialRevoked(token.id()));
+    assertTrue(snapshot().credentials().isCredentialRevoked(token.id()));
     apply(from("a", "s3"), offer(token));
     assertEquals(Set.of(), namespaces(token));
   }
@@ -131,7 +131,7 @@ class P5CredentialImportTest {
     run(new ImportCredentials(now, id("s3"), "a", planned));
     now += YEAR;
     run(new RevokeCredential(now, ADMIN, "", Optional.of(token.key())));
-    assertFalse(snapshot().isCredentialRevoked(laptop.id()));
+    assertFalse(snapshot().credentials().isCredentialRevoked(laptop.id()));
 
     apply(from("a", "data"), offer(laptop));
     assertEquals(Set.of(), namespaces(laptop));

@@ -72,7 +72,10 @@ final class P5AccountIdsTest {
   private Caller impersonated(int uid) {
     RootGroupSnapshot rows = new RootGroupSnapshot(1, root);
     return ImpersonationPolicy.effectiveCaller(
-        ADMIN, rows.user("admin").orElseThrow(), new Impersonation(uid, uid, List.of()), rows);
+        ADMIN,
+        rows.accounts().user("admin").orElseThrow(),
+        new Impersonation(uid, uid, List.of()),
+        rows);
   }
 
   @Test
