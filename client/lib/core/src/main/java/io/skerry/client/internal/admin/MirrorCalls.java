@@ -246,7 +246,8 @@ final class MirrorCalls implements Mirrors {
   @Override
   public String createTokenForAll(String namespace, Duration ttl) throws SkerryException {
     var request =
-        AdminCalls.tokenRequest(Role.MIRROR, namespace, "", "", ttl).setLaterNamespaces(true);
+        AccountAdminCalls.tokenRequest(Role.MIRROR, namespace, "", "", ttl)
+            .setLaterNamespaces(true);
     return calls
         .administer(ClusterServiceGrpc.getCreateTokenMethod(), id -> request.setId(id).build())
         .getToken();
