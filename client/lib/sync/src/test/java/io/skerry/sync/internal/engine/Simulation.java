@@ -7,6 +7,7 @@ import io.skerry.sync.Conflict;
 import io.skerry.sync.ConflictPolicy;
 import io.skerry.sync.Direction;
 import io.skerry.sync.OfflineException;
+import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.endpoint.Attributes;
@@ -353,9 +354,9 @@ final class Simulation implements AutoCloseable {
     int start = ++events;
     PassInvariants invariants = new PassInvariants(client, cluster);
     invariants.collectDuplicates(duplicates);
-    Set<String> reported = reportedPaths(client);
+    Set<String> reported = new HashSet<>(reportedPaths(client));
     try {
-      log(client, "ends " + syncAndConfirm(client, scan).problems());
+      log(client, "ends " + syncAndConfirm(client, scan, reported).problems());
     } catch (IOException e) {
       log(client, "fails: " + e);
     } catch (Crash e) {
@@ -414,10 +415,17 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  private SyncReport syncAndConfirm(SimulatedClient client, Scan scan) throws IOException {
+  /// @param reported receives the problems that the user has seen before confirming
+  private SyncReport syncAndConfirm(SimulatedClient client, Scan scan, Set<String> reported)
+      throws IOException {
     calls = 0;
     SyncReport report = client.pair.sync(scan);
     boolean held = report.problems().stream().anyMatch(p -> p.kind().awaitsConfirmation());
+    if (held) {
+      report.problems().stream()
+          .filter(it -> it.kind() == Problem.Kind.ERROR)
+          .forEach(it -> reported.add(it.path()));
+    }
     return held ? client.pair.confirm() : report;
   }
 
@@ -480,7 +488,7 @@ final class Simulation implements AutoCloseable {
       for (SimulatedClient client : clients) {
         PassInvariants invariants = new PassInvariants(client, cluster);
         invariants.collectDuplicates(duplicates);
-        log(client, "ends " + syncAndConfirm(client, Scan.RETRY).problems());
+        log(client, "ends " + syncAndConfirm(client, Scan.RETRY, new HashSet<>()).problems());
         check(invariants, client, Set.of());
         if (Boolean.getBoolean("verbose")) {
           trace.add(invariants.toString());

@@ -181,6 +181,11 @@ public final class AccessResolver {
   private Optional<Permissions.Model> model(String path, Step step) throws IOException {
     Item item = item(path);
     Entry remote = item.on(Side.REMOTE);
+    if (remote.type() == Entry.Type.UNKNOWN
+        && !path.equals(step.path())
+        && !tracker.hadProblem(path)) {
+      throw new IOException("the permissions of " + path + ", from which it derives, are unknown");
+    }
     boolean agreed = item.base().local().type() == remote.type();
     // A conflict copy takes over the ACL of its original even if that has lost its base.
     boolean restricts = remote.attributes().hasAcl() && !path.equals(step.path());

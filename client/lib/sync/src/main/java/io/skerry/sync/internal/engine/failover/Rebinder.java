@@ -103,6 +103,7 @@ public final class Rebinder {
       items.put(item.path(), orphan ? new Item(item.path(), Entries.ABSENT, item.current()) : item);
     }
     RenameMatcher.bind(items);
+    keepRenamedBack(items);
     if (persistent) {
       beforeChanges.run();
       pair.state().update(() -> store(tree, items));
@@ -116,6 +117,26 @@ public final class Rebinder {
               + " of the paths; they count as local changes again");
     }
     return withoutUnchanged(items);
+  }
+
+  /// Drops a lost deletion if the cluster has also removed the name to which it belonged as one
+  /// half of a rename. A user has renamed the entry back, and both deletions together would lose
+  /// it.
+  private void keepRenamedBack(Map<String, Item> items) {
+    for (LostChange deletion : lost.values()) {
+      Item old = items.get(deletion.path());
+      LostChange target = heldByLocalId.get(deletion.versions().get(0).local().id());
+      Item renamed = target == null ? null : items.get(target.path());
+      if (old != null
+          && renamed != null
+          && old.on(Side.LOCAL).isAbsent()
+          && old.on(Side.REMOTE).isPresent()
+          && renamed.on(Side.REMOTE).isAbsent()
+          && renamed.hasBase()) {
+        items.put(old.path(), new Item(old.path(), Entries.ABSENT, old.current()));
+        arrived.add(old.path());
+      }
+    }
   }
 
   private void store(ItemTree scanned, Map<String, Item> items) throws IOException {
