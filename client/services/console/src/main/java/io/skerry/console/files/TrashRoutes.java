@@ -12,19 +12,16 @@ import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.tree.DeletedEntries;
 import io.skerry.transfer.tree.TrashTreeRestore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /// Lists, restores and purges what was deleted from a folder: the entries in the trash, followed by
 /// the names that have only file versions left.
@@ -33,13 +30,6 @@ final class TrashRoutes {
 
   /// Starts a cursor that is a position among the versioned names, and not an ID in the trash.
   private static final String VERSIONED = "v";
-
-  private static final Set<ErrorCode> NO_VERSIONS =
-      EnumSet.of(
-          ErrorCode.NOT_FOUND,
-          ErrorCode.NOT_A_DIRECTORY,
-          ErrorCode.PERMISSION_DENIED,
-          ErrorCode.NOT_PERMITTED);
 
   /// @param retention zero if the trash is disabled
   /// @param trashed deleted at or below the folder
@@ -65,9 +55,11 @@ final class TrashRoutes {
 
   private final Skerry skerry;
   private final Trash trash;
+  private final DeletedEntries deleted;
 
   TrashRoutes(Skerry skerry) {
     this.skerry = skerry;
+    this.deleted = new DeletedEntries(skerry.files());
     this.trash = skerry.files().trash();
   }
 
@@ -78,10 +70,12 @@ final class TrashRoutes {
     routes.action("/api/trash/purge", call -> purge(call.json(Purge.class)));
     routes.post(
         "/api/trash/empty",
-        call -> Map.of("deleted", empty(ClusterPath.parse(call.json(Place.class).path()))));
+        call ->
+            Map.of(
+                "deleted", deleted.empty(ClusterPath.parse(call.json(Place.class).path()).text())));
     routes.action(
         "/api/trash/purge-versions",
-        call -> purgeVersions(ClusterPath.parse(call.json(Place.class).path()).text()));
+        call -> deleted.purgeVersions(ClusterPath.parse(call.json(Place.class).path()).text()));
   }
 
   private Listing list(Call call) throws SkerryException {
@@ -91,36 +85,22 @@ final class TrashRoutes {
     boolean pastTrash = after.startsWith(VERSIONED);
     long before = after.isEmpty() || pastTrash ? Long.MAX_VALUE : Long.parseLong(after);
     Page<TrashedFile> trashed =
-        Page.of(pastTrash ? Stream.of() : olderThan(folder, before), it -> Long.toString(it.id()));
+        Page.of(
+            pastTrash ? Stream.of() : deleted.olderThan(folder.text(), before),
+            it -> Long.toString(it.id()));
     if (trashed.next().isPresent()) {
       return new Listing(retention, trashed.entries(), List.of(), trashed.next());
     }
-    Map<String, VersionedName> names = versionedNames(folder);
-    (after.isEmpty() ? trashed.entries().stream() : olderThan(folder, Long.MAX_VALUE))
-        .forEach(it -> names.remove(key(it.path(), it.status().isDirectory())));
+    var names =
+        deleted.versionedNames(
+            folder.text(),
+            after.isEmpty()
+                ? trashed.entries().stream()
+                : deleted.olderThan(folder.text(), Long.MAX_VALUE));
     long start = pastTrash ? Long.parseLong(after.substring(VERSIONED.length())) : 0;
     Page<VersionedName> versioned =
-        Page.of(names.values().stream().skip(start), _ -> VERSIONED + (start + Page.SIZE));
+        Page.of(names.stream().skip(start), _ -> VERSIONED + (start + Page.SIZE));
     return new Listing(retention, trashed.entries(), versioned.entries(), versioned.next());
-  }
-
-  private Map<String, VersionedName> versionedNames(ClusterPath folder) throws SkerryException {
-    Map<String, VersionedName> names = new LinkedHashMap<>();
-    try {
-      skerry.files().versions().listDirectory(folder.text()).stream()
-          .filter(VersionedName::deleted)
-          .forEach(it -> names.put(key(folder.child(it.name()).text(), it.directory()), it));
-    } catch (SkerryException e) {
-      if (!NO_VERSIONS.contains(e.errorCode())) {
-        throw e;
-      }
-    }
-    return names;
-  }
-
-  /// A name can have been both a file and a directory.
-  private static String key(String path, boolean directory) {
-    return directory ? path + "/" : path;
   }
 
   private FileStatus restore(Restore request) throws SkerryException {
@@ -156,60 +136,12 @@ final class TrashRoutes {
 
   private void purge(Purge request) throws SkerryException {
     TrashedFile file = find(request.namespace(), request.id());
-    if (purge(List.of(file)) == 0) {
+    if (deleted.purge(List.of(file)) == 0) {
       throw SkerryException.of(ErrorCode.PERMISSION_DENIED, file.path());
     }
   }
 
-  private long empty(ClusterPath folder) throws SkerryException {
-    long deleted = 0;
-    List<TrashedFile> batch = olderThan(folder, Long.MAX_VALUE).limit(Page.SIZE).toList();
-    while (!batch.isEmpty()) {
-      deleted += purge(batch);
-      batch = olderThan(folder, batch.getLast().id()).limit(Page.SIZE).toList();
-    }
-    return deleted;
-  }
-
-  /// Also deletes the entries' versions, which would otherwise take their place in the listing.
-  private long purge(List<TrashedFile> entries) throws SkerryException {
-    long deleted = trash.purge(entries.getFirst().namespace(), entries);
-    for (TrashedFile entry : deleted == entries.size() ? entries : List.<TrashedFile>of()) {
-      try {
-        if (entry.parentExists()) {
-          purgeVersions(entry.path());
-        }
-      } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.ALREADY_EXISTS && !NO_VERSIONS.contains(e.errorCode())) {
-          throw e;
-        }
-      }
-    }
-    return deleted;
-  }
-
-  private void purgeVersions(String path) throws SkerryException {
-    if (skerry.files().exists(path)) {
-      throw SkerryException.of(
-          ErrorCode.ALREADY_EXISTS, path, "the name is in use again, so its versions are kept");
-    }
-    var _ = skerry.files().versions().purge(path);
-  }
-
   private TrashedFile find(String namespace, String id) throws SkerryException {
-    long number = Long.parseLong(id);
-    return olderThan(root(namespace), number + 1)
-        .findFirst()
-        .filter(file -> file.id() == number)
-        .orElseThrow(() ->
-            new SkerryException(ErrorCode.NOT_FOUND, "", "This item is no longer in the trash"));
-  }
-
-  private Stream<TrashedFile> olderThan(ClusterPath folder, long id) throws SkerryException {
-    return StreamSupport.stream(trash.list(folder.text(), id).spliterator(), false);
-  }
-
-  private static ClusterPath root(String namespace) {
-    return new ClusterPath(List.of(namespace));
+    return deleted.find(new ClusterPath(List.of(namespace)).namespace(), Long.parseLong(id));
   }
 }
