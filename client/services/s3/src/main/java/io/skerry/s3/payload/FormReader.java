@@ -1,19 +1,24 @@
 package io.skerry.s3.payload;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.skerry.s3.wire.BlockInputStream;
 import io.skerry.s3.wire.S3Error;
 import io.skerry.s3.wire.S3Exception;
 import io.skerry.s3.wire.UriCoding;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.MultiPart;
+import org.eclipse.jetty.io.Content;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a `multipart/form-data` body (RFC 7578) up to its field `file`, and streams that field.
 /// Like Amazon S3, it ignores the fields after the file.
@@ -22,20 +27,17 @@ public final class FormReader {
   private static final int MAX_FIELD_BYTES = 32 << 10;
 
   private static final int BUFFER_BYTES = 16 << 10;
-  private static final byte[] END_OF_HEADERS = {'\r', '\n', '\r', '\n'};
   private static final Pattern CONTENT_TYPE =
       Pattern.compile(
           "(?i)multipart/form-data\\s*;(?:.*[; ])?boundary=\"?([^\";]{1,70})\"?(?:;.*)?");
-  private static final Pattern DISPOSITION =
-      Pattern.compile("(?i)\r\ncontent-disposition:([^\r]*)");
-  private static final Pattern PARAMETER =
-      Pattern.compile(";\\s*+([\\w*]++)=(?:\"([^\"]*+)\"|([^;\\s]*+))");
 
   private final InputStream in;
-  private final byte[] buffer = new byte[BUFFER_BYTES];
-  private int start;
-  private int end;
-  private int fieldBytes;
+  private final MultiPart.Parser parser;
+
+  /// What the parser has reported and the reader has not consumed.
+  private final Deque<Event> events = new ArrayDeque<>();
+
+  private long bytesRead;
 
   /// A form whose file has not been read.
   ///
@@ -43,10 +45,21 @@ public final class FormReader {
   /// @param file fails if the body ends before the file does
   public record Form(Map<String, String> fields, String fileName, InputStream file) {}
 
-  private FormReader(InputStream in) {
+  private sealed interface Event {}
+
+  private record Begin(String name, String fileName) implements Event {}
+
+  private record Bytes(ByteBuffer content) implements Event {}
+
+  private enum End implements Event {
+    PART,
+    FORM,
+    MALFORMED
+  }
+
+  private FormReader(String boundary, InputStream in) {
     this.in = in;
-    buffer[end++] = '\r'; // the first boundary need not follow a line break
-    buffer[end++] = '\n';
+    this.parser = new MultiPart.Parser(boundary, new Recorder());
   }
 
   /// Reads the fields before the file.
@@ -55,100 +68,100 @@ public final class FormReader {
     if (!type.matches()) {
       throw malformed("A POST to a bucket must have the content type multipart/form-data.");
     }
-    return new FormReader(body).readFields(("\r\n--" + type.group(1)).getBytes(ISO_8859_1));
+    return new FormReader(type.group(1), body).readFields();
   }
 
-  private Form readFields(byte[] boundary) throws IOException {
+  private Form readFields() throws IOException {
     Map<String, String> fields = new HashMap<>();
-    readText(boundary);
-    while (true) {
-      fill(2);
-      if (buffer[start] == '-') {
-        throw S3Error.INVALID_ARGUMENT.because("The form has no field named file.");
-      }
-      Map<String, String> disposition = disposition(readText(END_OF_HEADERS));
-      String name = disposition.getOrDefault("name", "").toLowerCase(Locale.ROOT);
+    while (next(MAX_FIELD_BYTES) instanceof Begin(String name, String fileName)) {
       if (name.equals("file")) {
-        return new Form(fields, disposition.getOrDefault("filename", ""), new Section(boundary));
+        return new Form(fields, fileName, new Part(Long.MAX_VALUE));
       }
-      if (name.isEmpty() || fields.put(name, readText(boundary)) != null) {
+      byte[] bytes = new Part(MAX_FIELD_BYTES).readAllBytes();
+      String text =
+          UriCoding.utf8(bytes, bytes.length)
+              .orElseThrow(() -> malformed("The fields of the form must be UTF-8."));
+      if (name.isEmpty() || fields.put(name, text) != null) {
         throw malformed("Each field of the form must have its own name.");
       }
     }
+    throw S3Error.INVALID_ARGUMENT.because("The form has no field named file.");
   }
 
-  private static Map<String, String> disposition(String headers) {
-    Map<String, String> parameters = new HashMap<>();
-    Matcher header = DISPOSITION.matcher(headers);
-    Matcher parameter = PARAMETER.matcher(header.find() ? header.group(1) : "");
-    while (parameter.find()) {
-      parameters.put(
-          parameter.group(1).toLowerCase(Locale.ROOT),
-          parameter.group(parameter.group(2) == null ? 3 : 2));
-    }
-    return parameters;
-  }
-
-  private String readText(byte[] delimiter) throws IOException {
-    byte[] bytes = new Section(delimiter).readNBytes(MAX_FIELD_BYTES - fieldBytes + 1);
-    fieldBytes += bytes.length + delimiter.length;
-    if (fieldBytes > MAX_FIELD_BYTES) {
-      throw malformed("The fields before the file exceed " + MAX_FIELD_BYTES + " bytes.");
-    }
-    return UriCoding.utf8(bytes, bytes.length)
-        .orElseThrow(() -> malformed("The fields of the form must be UTF-8."));
-  }
-
-  /// Buffers at least `count` bytes.
-  private void fill(int count) throws IOException {
-    if (end - start >= count) {
-      return;
-    }
-    System.arraycopy(buffer, start, buffer, 0, end - start);
-    end -= start;
-    start = 0;
-    while (end < count) {
-      int read = in.read(buffer, end, buffer.length - end);
-      if (read < 0) {
+  /// @param limit how much of the body may have been read
+  private Event next(long limit) throws IOException {
+    while (events.isEmpty()) {
+      if (bytesRead >= limit) {
+        throw malformed("The fields before the file exceed " + MAX_FIELD_BYTES + " bytes.");
+      }
+      byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, limit - bytesRead)];
+      int count = in.read(buffer);
+      if (count < 0) {
         throw malformed("The form ends before its last boundary.");
       }
-      end += read;
+      bytesRead += count;
+      parser.parse(Content.Chunk.from(ByteBuffer.wrap(buffer, 0, count), false));
     }
+    if (events.element() == End.MALFORMED) {
+      throw malformed("The body is not valid multipart/form-data.");
+    }
+    return events.remove();
   }
 
   private static S3Exception malformed(String message) {
     return S3Error.MALFORMED_POST_REQUEST.because(message);
   }
 
-  /// The bytes before the next occurrence of a delimiter, which is consumed as well.
-  private final class Section extends BlockInputStream {
-    private final byte[] delimiter;
-    private boolean ended;
+  private final class Recorder extends MultiPart.AbstractPartsListener {
+    @Override
+    public void onPartHeaders() {
+      String name = Objects.toString(getName(), "").toLowerCase(Locale.ROOT);
+      events.add(new Begin(name, Objects.toString(getFileName(), "")));
+    }
 
-    Section(byte[] delimiter) {
-      this.delimiter = delimiter;
+    @Override
+    public void onPartContent(Content.Chunk chunk) {
+      if (chunk.hasRemaining()) {
+        events.add(new Bytes(chunk.getByteBuffer().slice()));
+      }
+    }
+
+    @Override
+    public void onPart(@Nullable String name, @Nullable String fileName, HttpFields headers) {
+      events.add(End.PART);
+    }
+
+    @Override
+    public void onComplete() {
+      events.add(End.FORM);
+    }
+
+    @Override
+    public void onFailure(Throwable failure) {
+      events.add(End.MALFORMED);
+    }
+  }
+
+  /// The content of the part that has just begun.
+  private final class Part extends BlockInputStream {
+    private final long limit;
+    private Event current = new Bytes(ByteBuffer.allocate(0));
+
+    Part(long limit) {
+      this.limit = limit;
     }
 
     @Override
     protected int readSome(byte[] bytes, int offset, int length) throws IOException {
-      if (ended) {
-        return -1;
+      while (current instanceof Bytes(ByteBuffer content)) {
+        if (content.hasRemaining()) {
+          int count = Math.min(length, content.remaining());
+          content.get(bytes, offset, count);
+          return count;
+        }
+        current = next(limit);
       }
-      fill(delimiter.length);
-      int limit = Math.min(length, end - start - delimiter.length + 1);
-      int count = 0;
-      while (count < limit && !isDelimiterAt(start + count)) {
-        count++;
-      }
-      System.arraycopy(buffer, start, bytes, offset, count);
-      ended = count == 0;
-      start += ended ? delimiter.length : count;
-      return ended ? -1 : count;
-    }
-
-    private boolean isDelimiterAt(int index) {
-      return buffer[index] == '\r'
-          && Arrays.equals(buffer, index, index + delimiter.length, delimiter, 0, delimiter.length);
+      return -1;
     }
   }
 }
