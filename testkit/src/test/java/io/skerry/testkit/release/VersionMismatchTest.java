@@ -54,7 +54,7 @@ final class VersionMismatchTest {
             new Port(Role.METADATA, main, SessionServiceGrpc.getRenewSessionMethod()),
             new Port(Role.METADATA, cluster.joinAddress("m1"), JoinServiceGrpc.getJoinMethod()),
             new Port(Role.STORAGE, storage, ChunkServiceGrpc.getReadMethod()))) {
-      assertMismatch(call(cluster, port, ""), "pre-release build" + SERVER + "; upgrade this");
+      assertMismatch(call(cluster, port, ""), "unknown version" + SERVER + "; upgrade this");
       assertMismatch(call(cluster, port, "0.0.9 0 0"), "0.0.9" + SERVER + "; upgrade this");
       assertMismatch(
           call(cluster, port, "9.0.0 99 98"), "9.0.0" + SERVER + "; upgrade the cluster");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Supplies tests with the [shared server][SkerryServer#shared]. Needs JUnit 5.12 or later.
+/// Supplies tests with the [shared server][SkerryServer#shared]. Needs JUnit 5.13 or later.
 ///
 /// ```java
 /// @ExtendWith(SkerryExtension.class)
@@ -55,18 +55,8 @@ public final class SkerryExtension implements BeforeAllCallback, ParameterResolv
         Objects.requireNonNull(PARAMETERS.get(parameter.getParameter().getType()))
             .apply(SkerryServer.shared());
     if (value instanceof AutoCloseable resource) {
-      context.getStore(NAMESPACE).put(new Object(), new Cleanup(resource));
+      context.getStore(NAMESPACE).put(new Object(), resource);
     }
     return value;
-  }
-
-  /// JUnit closes `CloseableResource` before version 5.13, and `AutoCloseable` since then.
-  @SuppressWarnings({"deprecation", "try"})
-  private record Cleanup(AutoCloseable resource)
-      implements AutoCloseable, ExtensionContext.Store.CloseableResource {
-    @Override
-    public void close() throws Exception {
-      resource.close();
-    }
   }
 }

@@ -56,6 +56,6 @@ public final class FormatLevel {
   public static String incompatibleData(String subject) {
     return subject
         + " was written by an incompatible version of Skerry and was left unchanged; use that"
-        + " version, and if it is a pre-release build, copy the files into a new cluster";
+        + " version";
   }
 }

@@ -21,7 +21,7 @@ public record ProtocolVersion(String release, int protocol, int oldestProtocol) 
       Metadata.Key.of("skerry-version", Metadata.ASCII_STRING_MARSHALLER);
 
   private static final String CURRENT_TEXT = CURRENT.text();
-  private static final ProtocolVersion UNKNOWN = new ProtocolVersion("a pre-release build", 0, 0);
+  private static final ProtocolVersion UNKNOWN = new ProtocolVersion("an unknown version", 0, 0);
 
   /// Later releases may append fields.
   private static final Pattern TEXT =

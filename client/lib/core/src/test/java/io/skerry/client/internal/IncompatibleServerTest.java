@@ -25,7 +25,7 @@ final class IncompatibleServerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', 'a pre-release build; upgrade the cluster, or use its version here'",
+    "'', 'an unknown version; upgrade the cluster, or use its version here'",
     "9.0.0 99 98, 9.0.0; upgrade this program"
   })
   void errorNamesBothVersionsAndTheRemedy(String header, String text) throws Exception {

@@ -206,12 +206,8 @@ final class StartupCacheTest {
         """
         mkdir bsd 'a b'
         ln -s "$(command -v cat)" bsd
-        cat >bsd/readlink <<EOF
-        #!/bin/sh
-        [ \\$# = 1 ] && exec $(command -v readlink) "\\$1"
-        EOF
+        ln -s "$(command -v readlink)" bsd
         printf '#!/bin/sh\\necho "$LC_ALL $*"' >jdk/bin/java
-        chmod +x bsd/readlink
         ln -s ../dist/bin/skerry 'a b/first'
         ln -s "$PWD/a b/first" second
         for command in ls warm 'server standalone'; do
