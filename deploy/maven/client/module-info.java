@@ -25,6 +25,8 @@ module io.skerry.client {
       io.skerry.sync;
   exports io.skerry.proto.files to
       io.skerry.sync;
+  exports io.skerry.proto.pacing to
+      io.skerry.sync;
   exports io.skerry.proto.parallel to
       io.skerry.sync;
 

@@ -13,6 +13,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.health.HealthProblem;
 import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.health.Subject;
+import io.skerry.proto.pacing.ExponentialBackoff;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -36,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /// itself.
 public final class BackupScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
-  private static final long MIN_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long MAX_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final ExponentialBackoff BACKOFF =
+      new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
   private static final Duration MAX_DURATION = Duration.ofHours(1);
 
   private final String server;
@@ -54,7 +55,7 @@ public final class BackupScheduler {
     BackupScan open(Backup backup) throws InterruptedException;
   }
 
-  private record Failure(String reason, long atNanos, long retryNanos) {}
+  private record Failure(String reason, long atNanos, int earlier) {}
 
   private record State(long intervalMillis, int store, List<Backup> backups, long lastId) {
     /// A backup that a wrong clock dated in the future does not suspend the schedule.
@@ -94,7 +95,9 @@ public final class BackupScheduler {
       failure = Optional.empty();
       return;
     }
-    if (failure.filter(it -> System.nanoTime() - it.atNanos() < it.retryNanos()).isPresent()) {
+    if (failure
+        .filter(it -> System.nanoTime() - it.atNanos() < BACKOFF.after(it.earlier()).toNanos())
+        .isPresent()) {
       return;
     }
     runningSinceNanos = OptionalLong.of(System.nanoTime());
@@ -108,9 +111,8 @@ public final class BackupScheduler {
       }
       failure = Optional.empty();
     } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
-      long delay =
-          failure.map(it -> Math.min(2 * it.retryNanos(), MAX_RETRY_NANOS)).orElse(MIN_RETRY_NANOS);
-      failure = Optional.of(new Failure(reason(e), System.nanoTime(), delay));
+      int earlier = failure.map(it -> it.earlier() + 1).orElse(0);
+      failure = Optional.of(new Failure(reason(e), System.nanoTime(), earlier));
       LOG.atWarn().setCause(e).log("scheduled backup failed");
     } finally {
       runningSinceNanos = OptionalLong.empty();

@@ -1,5 +1,6 @@
 package io.skerry.metadata.backup;
 
+import io.skerry.proto.pacing.ExponentialBackoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -8,8 +9,7 @@ import java.util.Optional;
 /// Thread-safe.
 final class StoreBackupProgress {
   private static final Duration STALL = Duration.ofMinutes(5);
-  private static final long MIN_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long MAX_RETRY_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(1_000, 30_000);
 
   private long cutoffMillis;
   private Optional<Awaited> oldest = Optional.empty();
@@ -17,7 +17,7 @@ final class StoreBackupProgress {
   private long progressNanos = System.nanoTime();
   private Optional<String> failure = Optional.empty();
   private long failedNanos;
-  private long retryNanos;
+  private int earlierFailures;
 
   /// The oldest chunk that the store lacks, not counting lost ones.
   ///
@@ -63,7 +63,7 @@ final class StoreBackupProgress {
   }
 
   synchronized void recordFailure(String reason) {
-    retryNanos = failure.isEmpty() ? MIN_RETRY_NANOS : Math.min(2 * retryNanos, MAX_RETRY_NANOS);
+    earlierFailures = failure.isEmpty() ? 0 : earlierFailures + 1;
     failure = Optional.of(reason);
     failedNanos = System.nanoTime();
   }
@@ -73,6 +73,7 @@ final class StoreBackupProgress {
   }
 
   synchronized boolean isBackingOff() {
-    return failure.isPresent() && System.nanoTime() - failedNanos < retryNanos;
+    return failure.isPresent()
+        && System.nanoTime() - failedNanos < BACKOFF.after(earlierFailures).toNanos();
   }
 }

@@ -19,9 +19,8 @@ import io.skerry.metadata.maintenance.gc.HistoryEviction;
 import io.skerry.metadata.maintenance.gc.HistoryReclaimer;
 import io.skerry.metadata.maintenance.gc.InodePurger;
 import io.skerry.metadata.maintenance.gc.NamespacePurger;
-import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
-import io.skerry.metadata.maintenance.gc.UploadExpiry;
+import io.skerry.metadata.maintenance.gc.UnfinishedUploadExpiry;
 import io.skerry.metadata.maintenance.gc.VersionExpiry;
 import io.skerry.metadata.maintenance.rekey.CaRotationProgress;
 import io.skerry.metadata.maintenance.rekey.FileKeyReplacer;
@@ -369,12 +368,8 @@ public final class BackgroundTasks {
         unlessPaused(Job.GC, new VersionExpiry(replica, clock)::run));
     runner.every(
         whileLeading(replica, SECOND),
-        "staged files" + name,
-        unlessPaused(Job.GC, new StagedFileExpiry(replica, clock)::run));
-    runner.every(
-        whileLeading(replica, FIVE_SECONDS),
-        "multipart uploads" + name,
-        unlessPaused(Job.GC, new UploadExpiry(replica, clock)::run));
+        "unfinished uploads" + name,
+        unlessPaused(Job.GC, new UnfinishedUploadExpiry(replica, clock)::run));
   }
 
   private void startNamespacePurge(GroupReplica replica) {

@@ -3,6 +3,7 @@ package io.skerry.metadata.membership;
 import static java.util.Objects.requireNonNull;
 
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.pacing.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -262,8 +263,7 @@ public final class LeaderEligibility {
 
   /// @param attempts number of recent transfers
   static Duration preferredSiteBackoff(int attempts) {
-    Duration doubled = INITIAL_BACKOFF.multipliedBy(1L << Math.clamp(attempts - 1, 0, 10));
-    return doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF;
+    return new ExponentialBackoff(INITIAL_BACKOFF, MAX_BACKOFF).after(attempts - 1);
   }
 
   /// Returns the server that should replace `leader`, if any.

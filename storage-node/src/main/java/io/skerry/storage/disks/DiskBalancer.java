@@ -1,10 +1,9 @@
 package io.skerry.storage.disks;
 
+import io.skerry.proto.pacing.ExponentialBackoff;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.store.FileOrderScan;
-import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +28,7 @@ final class DiskBalancer implements AutoCloseable {
   private static final int BATCH_CHUNKS = 128;
 
   private static final long BATCH_BYTES = 8 << 20;
-  private static final Duration MIN_DELAY = Duration.ofMillis(250);
-  private static final Duration MAX_DELAY = Duration.ofSeconds(16);
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(250, 16_000);
 
   private final MultiDiskStore store;
   private final DiskSet.Throttle throttle;
@@ -69,14 +67,14 @@ final class DiskBalancer implements AutoCloseable {
   }
 
   private void run() {
-    Duration delay = MIN_DELAY;
+    int idlePasses = 0;
     while (!stopping) {
       boolean finished = tryRound();
-      delay = moved > 0 ? MIN_DELAY : Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY));
-      pause(finished ? Long.MAX_VALUE : delay.toNanos());
+      idlePasses = moved > 0 ? 0 : idlePasses + 1;
+      pause(finished ? Long.MAX_VALUE : BACKOFF.after(idlePasses).toNanos());
       if (changes.drainPermits() > 0) {
         checkDue = true;
-        delay = MIN_DELAY;
+        idlePasses = 0;
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.skerry.storage.disks;
 
+import io.skerry.proto.pacing.ExponentialBackoff;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -7,7 +8,6 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkVerification;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -83,11 +83,11 @@ final class DuplicateChunkRemover implements AutoCloseable {
   /// Only the committed digest can resolve a conflict. A suspect chunk is compared with it by
   /// [MultiDiskStore#findVerified].
   private void awaitConflictsResolved() throws InterruptedException {
-    Duration delay = RETRY_DELAY;
+    var backoff = new ExponentialBackoff(RETRY_DELAY, MAX_CONFLICT_DELAY);
+    int failures = 0;
     while (!conflicts.isEmpty()) {
       conflicts.forEach(store.inUse().getFirst().store()::markSuspect);
-      Thread.sleep(delay);
-      delay = Collections.min(List.of(delay.multipliedBy(2), MAX_CONFLICT_DELAY));
+      Thread.sleep(backoff.after(failures++));
       conflicts.removeIf(key -> !store.isDuplicated(key));
     }
   }

@@ -2,6 +2,7 @@ package io.skerry.storage.heartbeat;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.skerry.proto.pacing.BandwidthLimiter;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErrorCode;
@@ -17,6 +18,7 @@ import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.PackReports;
 import io.skerry.storage.transfer.ReplicaFetcher;
 import io.skerry.transport.net.HeapBudget;
+import java.io.InterruptedIOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -62,7 +64,7 @@ public final class TaskExecutor implements AutoCloseable {
   private final Supplier<DiskSpace> space;
   private final TrafficCounters counters;
   private final CorruptReplicas corruptReplicas;
-  private final FetchRateLimiter rateLimiter;
+  private final BandwidthLimiter rateLimiter;
   private final FetchQueue fetches;
   private final FetchQueue smallFetches =
       new FetchQueue("fetch-small", new FetchConcurrency(TARGET_SMALL_FETCHES, MAX_SMALL_FETCHES));
@@ -92,7 +94,7 @@ public final class TaskExecutor implements AutoCloseable {
       TrafficCounters counters,
       CorruptReplicas corruptReplicas,
       FetchLimits limits) {
-    this.rateLimiter = new FetchRateLimiter(limits.bytesPerSecond());
+    this.rateLimiter = new BandwidthLimiter(limits.bytesPerSecond());
     this.fetches =
         new FetchQueue(
             "fetch", new FetchConcurrency(Math.max(TARGET_FETCHES, limits.disks()), MAX_FETCHES));
@@ -242,7 +244,11 @@ public final class TaskExecutor implements AutoCloseable {
     } finally {
       inProgress.remove(task.key().chunk());
     }
-    rateLimiter.throttle(bytes);
+    try {
+      rateLimiter.acquire(bytes);
+    } catch (InterruptedIOException e) {
+      // The node is stopping, and the thread stays interrupted.
+    }
     return networkNanos;
   }
 

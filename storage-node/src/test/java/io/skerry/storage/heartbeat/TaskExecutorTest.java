@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests how a full disk and the rate limit restrict fetches, and the results of read-backs.
 final class TaskExecutorTest {
-  private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   private final TaskResults results = new TaskResults();
   @TempDir private Path dir;
@@ -95,14 +94,5 @@ final class TaskExecutorTest {
               .toList());
       assertEquals(List.of(key(2), key(3)), executor.corruptReplicas().dueReports(1, 9));
     });
-  }
-
-  @Test
-  void rateLimitIsSharedAndAllowsNoBurst() {
-    FetchRateLimiter limiter = new FetchRateLimiter(1_000);
-    long now = System.nanoTime();
-    assertEquals(2 * SECOND, limiter.reserveNanos(2_000, now));
-    assertEquals(2 * SECOND, limiter.reserveNanos(1_000, now + SECOND));
-    assertEquals(SECOND, limiter.reserveNanos(1_000, now + 60 * SECOND));
   }
 }

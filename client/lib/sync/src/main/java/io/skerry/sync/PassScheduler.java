@@ -1,5 +1,6 @@
 package io.skerry.sync;
 
+import io.skerry.proto.pacing.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -118,6 +119,6 @@ final class PassScheduler {
   }
 
   private static long backoff(int attempts, long limit) {
-    return Math.min(limit, SECOND << Math.min(attempts, 16));
+    return ExponentialBackoff.ofMillis(SECOND, limit).after(attempts).toMillis();
   }
 }

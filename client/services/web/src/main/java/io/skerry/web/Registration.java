@@ -1,5 +1,6 @@
 package io.skerry.web;
 
+import io.skerry.proto.pacing.ExponentialBackoff;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -11,8 +12,7 @@ import org.slf4j.LoggerFactory;
 /// Announces a gateway's URL to the cluster in the background, until that succeeds. Thread-safe.
 public final class Registration implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
-  private static final Duration MIN_DELAY = Duration.ofMillis(200);
-  private static final Duration MAX_DELAY = Duration.ofSeconds(10);
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(200, 10_000);
 
   private final CountDownLatch done = new CountDownLatch(1);
   private final Thread thread;
@@ -28,7 +28,7 @@ public final class Registration implements AutoCloseable {
   }
 
   private void run(String url, Attempt attempt) {
-    long delay = MIN_DELAY.toMillis();
+    int failures = 0;
     while (!closed) {
       try {
         attempt.register(url);
@@ -40,11 +40,10 @@ public final class Registration implements AutoCloseable {
         }
       }
       try {
-        Thread.sleep(delay);
+        Thread.sleep(BACKOFF.after(failures++));
       } catch (InterruptedException e) {
         return;
       }
-      delay = Math.min(2 * delay, MAX_DELAY.toMillis());
     }
   }
 

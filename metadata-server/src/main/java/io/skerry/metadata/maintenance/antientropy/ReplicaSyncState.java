@@ -5,6 +5,7 @@ import io.skerry.metadata.model.chunk.Inconsistency;
 import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.chunk.Relocations;
+import io.skerry.proto.pacing.ExponentialBackoff;
 import io.skerry.proto.types.ChunkId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class ReplicaSyncState {
   /// Number of consecutive mismatches that makes the replica inconsistent.
   private static final int MISMATCH_THRESHOLD = 2;
 
-  private static final int MAX_BACKOFF_SECONDS = 600;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(1_000, 600_000);
 
   /// A replica that has not been compared for this long is reported as unverified.
   private static final long OVERDUE_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -201,10 +202,10 @@ final class ReplicaSyncState {
   }
 
   private void endSearch(long nowNanos) {
-    long backoffSeconds = Math.min(MAX_BACKOFF_SECONDS, 1L << Math.min(searches, 10));
+    Duration backoff = BACKOFF.after(searches);
     searches++;
     search = Optional.empty();
-    nextSearchNanos = nowNanos + TimeUnit.SECONDS.toNanos(backoffSeconds);
+    nextSearchNanos = nowNanos + backoff.toNanos();
   }
 
   /// Filters a difference down to the repairable chunks, and records the chunks that must not be

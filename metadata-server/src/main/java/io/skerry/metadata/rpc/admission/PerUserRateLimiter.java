@@ -16,6 +16,15 @@ public final class PerUserRateLimiter {
     this.refillNanos = refill.toNanos();
   }
 
+  /// Returns a limiter for events of any origin, which callers count under one name.
+  public static PerUserRateLimiter perSecond(int events) {
+    return new PerUserRateLimiter(events, Duration.ofSeconds(1).dividedBy(events));
+  }
+
+  public synchronized boolean hasToken(String user, long nowNanos) {
+    return fullAtNanos.getOrDefault(user, nowNanos) - nowNanos <= (burst - 1) * refillNanos;
+  }
+
   /// Takes a token if there is one.
   ///
   /// @param user an existing user; only [#release] removes buckets

@@ -15,7 +15,7 @@ import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
-import io.skerry.metadata.rpc.admission.FailureRateLimiter;
+import io.skerry.metadata.rpc.admission.PerUserRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -69,11 +69,11 @@ public final class JoinHandlers implements BindableService {
   private final TokenExchange exchange;
   private final WorkloadExchange workloads;
   private final EnrollmentCalls enrollment;
-  private final FailureRateLimiter joinFailures = new FailureRateLimiter(FAILURES_PER_SECOND);
+  private final PerUserRateLimiter joinFailures = PerUserRateLimiter.perSecond(FAILURES_PER_SECOND);
 
   /// Limits the audit records of failed exchanges. Never rejects a request.
-  private final FailureRateLimiter auditedExchangeFailures =
-      new FailureRateLimiter(FAILURES_PER_SECOND);
+  private final PerUserRateLimiter auditedExchangeFailures =
+      PerUserRateLimiter.perSecond(FAILURES_PER_SECOND);
 
   public JoinHandlers(
       HandlerDependencies shared, AdvertisedServers servers, EnrollmentCalls enrollment) {
@@ -123,14 +123,14 @@ public final class JoinHandlers implements BindableService {
   }
 
   private <T> T limitFailures(String method, Supplier<T> call) {
-    if (joinFailures.isExhausted()) {
+    if (!joinFailures.hasToken("", System.nanoTime())) {
       throw new RpcException(ErrorCode.BUSY, "too many failed join attempts; retry in a second");
     }
     try {
       return call.get();
     } catch (RpcException e) {
       if (!e.code().retryable()) {
-        joinFailures.recordFailure();
+        boolean _ = joinFailures.tryAcquire("", System.nanoTime());
         Audit.record("unknown", method, "refused: " + e.getMessage());
       }
       throw e;
@@ -157,8 +157,7 @@ public final class JoinHandlers implements BindableService {
       Audit.record(Role.USER.label() + '/' + reply.getName(), method, "done");
       return reply;
     } catch (RpcException e) {
-      if (!e.code().retryable() && !auditedExchangeFailures.isExhausted()) {
-        auditedExchangeFailures.recordFailure();
+      if (!e.code().retryable() && auditedExchangeFailures.tryAcquire("", System.nanoTime())) {
         Audit.record("unknown", method, "refused: " + e.getMessage());
       }
       throw e;

@@ -11,7 +11,7 @@ import io.skerry.metadata.oidc.ProviderClient;
 import io.skerry.metadata.oidc.ProviderException;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.admission.FailureRateLimiter;
+import io.skerry.metadata.rpc.admission.PerUserRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.MentionLookup;
@@ -50,8 +50,8 @@ final class SignInCalls {
   private final ProviderAccess access;
   private final MentionLookup mentions;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
-  private final FailureRateLimiter auditedFailures =
-      new FailureRateLimiter(AUDITED_FAILURES_PER_SECOND);
+  private final PerUserRateLimiter auditedFailures =
+      PerUserRateLimiter.perSecond(AUDITED_FAILURES_PER_SECOND);
 
   /// By nonce. A console that retries gets the first result, because a code works only once. Any
   /// other use of the nonce is a replay.
@@ -204,8 +204,7 @@ final class SignInCalls {
   }
 
   private void audit(String action, String reason) {
-    if (!auditedFailures.isExhausted()) {
-      auditedFailures.recordFailure();
+    if (auditedFailures.tryAcquire("", System.nanoTime())) {
       Audit.record("unknown", action, "refused: " + reason);
     }
   }

@@ -9,7 +9,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.admission.FailureRateLimiter;
+import io.skerry.metadata.rpc.admission.PerUserRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -42,8 +42,8 @@ final class WorkloadExchange {
   private final HandlerDependencies shared;
   private final TokenExchange certificates;
   private final WorkloadVerifier verifier = new WorkloadVerifier(InstantSource.system());
-  private final FailureRateLimiter auditedFailures =
-      new FailureRateLimiter(AUDITED_FAILURES_PER_SECOND);
+  private final PerUserRateLimiter auditedFailures =
+      PerUserRateLimiter.perSecond(AUDITED_FAILURES_PER_SECOND);
   private final SecureRandom random = new SecureRandom();
 
   WorkloadExchange(HandlerDependencies shared, AdvertisedServers servers) {
@@ -120,8 +120,7 @@ final class WorkloadExchange {
           .orElseThrow(
               () -> new RpcException(ErrorCode.TOKEN_REFUSED, "the binding is revoked or expired"));
     } catch (RpcException e) {
-      if (!e.code().retryable() && !auditedFailures.isExhausted()) {
-        auditedFailures.recordFailure();
+      if (!e.code().retryable() && auditedFailures.tryAcquire("", System.nanoTime())) {
         Audit.record("unknown", method, "refused: " + e.getMessage());
       }
       throw e;

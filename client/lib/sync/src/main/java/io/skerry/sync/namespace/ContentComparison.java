@@ -2,7 +2,7 @@ package io.skerry.sync.namespace;
 
 import io.skerry.client.FileReader;
 import io.skerry.client.error.SkerryException;
-import io.skerry.sync.internal.engine.pair.BandwidthLimiter;
+import io.skerry.proto.pacing.BandwidthLimiter;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,6 @@
 package io.skerry.sync.replica;
 
+import io.skerry.proto.pacing.ExponentialBackoff;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.IOException;
@@ -20,8 +21,7 @@ final class EventQueue {
   private static final String CONFLICTS = "conflict/";
   private static final String CONFLICT = "CONFLICT";
   private static final int BATCH_SIZE = 100;
-  private static final long MIN_RETRY_MILLIS = 100;
-  private static final long MAX_RETRY_MILLIS = 30_000;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(100, 30_000);
 
   /// Also the monitor on which the delivering thread waits for events.
   private final RecordStore store;
@@ -82,16 +82,15 @@ final class EventQueue {
 
   /// Calls the listener on this thread until [#stop].
   void deliver(OfflineReplica replica) {
-    long retryMillis = MIN_RETRY_MILLIS;
+    int failures = 0;
     while (listener.isPresent() && isRunning()) {
       try {
         deliverBatch(replica, listener.get(), awaitBatch());
-        retryMillis = MIN_RETRY_MILLIS;
+        failures = 0;
       } catch (Exception | Error e) {
         if (isRunning()) {
           LOG.log(System.Logger.Level.WARNING, "cannot deliver a replica event; retrying", e);
-          pause(retryMillis);
-          retryMillis = Math.min(MAX_RETRY_MILLIS, 2 * retryMillis);
+          pause(BACKOFF.after(failures++).toMillis());
         }
       }
     }

@@ -1,12 +1,14 @@
 package io.skerry.mirror.rounds;
 
+import io.skerry.proto.pacing.ExponentialBackoff;
+
 /// Decides when the next round or retry is due. Reads no clock: times are milliseconds since the
 /// start of the service. Not thread-safe.
 public final class RoundSchedule {
   /// Limits the rate of snapshots under sustained changes.
   private static final long MIN_SPACING = 200;
 
-  private static final long MAX_BACKOFF = 15_000;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(500, 15_000);
   private static final long NEVER = Long.MAX_VALUE;
 
   private long startedAt;
@@ -45,7 +47,7 @@ public final class RoundSchedule {
 
   public void failed(long now) {
     if (!isBackingOff(now)) {
-      retryAt = now + Math.min(MAX_BACKOFF, 500L << Math.min(failures++, 16));
+      retryAt = now + BACKOFF.after(failures++).toMillis();
     }
   }
 }

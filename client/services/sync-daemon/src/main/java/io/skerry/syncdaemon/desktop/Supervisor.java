@@ -1,5 +1,6 @@
 package io.skerry.syncdaemon.desktop;
 
+import io.skerry.proto.pacing.ExponentialBackoff;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -43,17 +43,17 @@ public final class Supervisor {
       String[] parts = variable.split("=", 2);
       daemon.environment().put(parts[0], parts[1]);
     }
-    Duration delay = minDelay;
+    var backoff = new ExponentialBackoff(minDelay, MAX_DELAY);
+    int failures = 0;
     while (Files.exists(directory.resolve(ARGUMENT_FILE))) {
       long start = System.nanoTime();
       if (DaemonLaunch.start(daemon, directory.resolve(DaemonLaunch.LOG)).waitFor() == 0) {
         return;
       }
       if (System.nanoTime() - start > MAX_DELAY.toNanos()) {
-        delay = minDelay;
+        failures = 0;
       }
-      Thread.sleep(delay);
-      delay = Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY));
+      Thread.sleep(backoff.after(failures++));
     }
   }
 }

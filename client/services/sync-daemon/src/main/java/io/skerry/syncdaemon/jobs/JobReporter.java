@@ -5,6 +5,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.FailureText;
+import io.skerry.proto.pacing.ExponentialBackoff;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.SyncStatus;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
 final class JobReporter {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   static final Duration INTERVAL = Duration.ofMinutes(2);
-  private static final long MAX_PAUSE_SECONDS = 30;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(1_000, 30_000);
 
   private final ProcessEnvironment user;
   private final JobStore store;
@@ -72,14 +73,14 @@ final class JobReporter {
   ///
   /// @param warnings receives each new failure, except an unreachable cluster
   void run(Supplier<SyncStatus> status, CountDownLatch stopped, Consumer<String> warnings) {
-    long pause = 1;
+    int repeats = 0;
     try {
       while (stopped.getCount() > 0) {
         boolean failing =
             status.get().state() != SyncStatus.State.OFFLINE && !contactCluster(status, warnings);
-        boolean _ = stopped.await(pause, TimeUnit.SECONDS);
+        boolean _ = stopped.await(BACKOFF.after(repeats).toMillis(), TimeUnit.MILLISECONDS);
         boolean frequent = failing || changes.availablePermits() > 0;
-        pause = frequent ? Math.min(MAX_PAUSE_SECONDS, 2 * pause) : 1;
+        repeats = frequent ? repeats + 1 : 0;
         boolean _ = changes.tryAcquire(failing ? 0 : INTERVAL.toSeconds(), TimeUnit.SECONDS);
         changes.drainPermits();
       }

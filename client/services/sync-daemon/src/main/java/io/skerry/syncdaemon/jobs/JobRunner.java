@@ -3,6 +3,7 @@ package io.skerry.syncdaemon.jobs;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.spi.FailureText;
+import io.skerry.proto.pacing.ExponentialBackoff;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.SyncStatus;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// After a failure it reopens the folder and the connection, because the disk may have been mounted
 /// again or the credentials replaced.
 final class JobRunner implements ContinuousSync.Listener {
-  private static final long MAX_BACKOFF_SECONDS = 15;
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(1_000, 15_000);
 
   /// Keeps a large pass from displacing the rest of the log.
   private static final int LOGGED_CHANGES_PER_PASS = 200;
@@ -37,7 +38,7 @@ final class JobRunner implements ContinuousSync.Listener {
   private final Thread thread = Thread.ofPlatform().daemon().name("sync-job").unstarted(this::run);
   private volatile @Nullable ContinuousSync sync;
   private volatile SyncStatus status;
-  private long backoffSeconds = 1;
+  private int failures;
   private List<String> problems = List.of();
   private long changes;
   private long uploadedBytes;
@@ -97,9 +98,7 @@ final class JobRunner implements ContinuousSync.Listener {
   }
 
   private synchronized long nextBackoffSeconds() {
-    long seconds = backoffSeconds;
-    backoffSeconds = Math.min(MAX_BACKOFF_SECONDS, 2 * seconds);
-    return seconds;
+    return BACKOFF.after(failures++).toSeconds();
   }
 
   private void attempt() {
@@ -160,7 +159,7 @@ final class JobRunner implements ContinuousSync.Listener {
   @Override
   public synchronized void passed(SyncReport report) {
     alerts.passed(job, report.problems());
-    backoffSeconds = 1;
+    failures = 0;
     uploadedBytes += report.uploaded().bytes();
     downloadedBytes += report.downloaded().bytes();
     if (changes > LOGGED_CHANGES_PER_PASS) {

@@ -11,6 +11,7 @@ import io.skerry.client.internal.session.Session;
 import io.skerry.client.internal.session.Sessions;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.client.internal.time.Timers;
+import io.skerry.proto.pacing.ExponentialBackoff;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
 import io.skerry.proto.rpc.DelegationInfo;
@@ -39,9 +40,7 @@ final class DelegationStream {
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /// Reconnect backoff, doubled after each failure.
-  private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(200, 10_000);
 
   private final String scope;
   private final MetadataRouter router;
@@ -53,7 +52,7 @@ final class DelegationStream {
   private volatile Optional<LeaseCall> current = Optional.empty();
   private boolean starting;
   private boolean closed;
-  private long backoffNanos = MIN_BACKOFF_NANOS;
+  private int failures;
   private long notBeforeNanos = SuspendAwareClock.nanos();
   private volatile long lastUsedNanos = notBeforeNanos;
 
@@ -131,7 +130,7 @@ final class DelegationStream {
       return false;
     }
     cache.startLease(lease, untilNanos);
-    backoffNanos = MIN_BACKOFF_NANOS;
+    failures = 0;
     return true;
   }
 
@@ -144,8 +143,7 @@ final class DelegationStream {
   }
 
   private void backOff() {
-    notBeforeNanos = SuspendAwareClock.nanos() + backoffNanos;
-    backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+    notBeforeNanos = SuspendAwareClock.nanos() + BACKOFF.after(failures++).toNanos();
   }
 
   /// Releases the lease and all delegations.

@@ -1,6 +1,7 @@
 package io.skerry.client.internal.time;
 
 import io.grpc.Deadline;
+import io.skerry.proto.pacing.ExponentialBackoff;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -9,8 +10,8 @@ public final class Backoff {
   private static final long INITIAL_MILLIS = 10;
   private static final long DEFAULT_MAX_MILLIS = 200;
 
-  private final long maxMillis;
-  private long ceilingMillis = INITIAL_MILLIS;
+  private final ExponentialBackoff ceiling;
+  private int failures;
 
   public Backoff() {
     this(DEFAULT_MAX_MILLIS);
@@ -18,7 +19,7 @@ public final class Backoff {
 
   /// Creates a backoff with a custom maximum delay.
   public Backoff(long maxMillis) {
-    this.maxMillis = maxMillis;
+    this.ceiling = ExponentialBackoff.ofMillis(INITIAL_MILLIS, maxMillis);
   }
 
   /// Sleeps before the next attempt, at most until the deadline. If interrupted, returns early with
@@ -29,8 +30,8 @@ public final class Backoff {
 
   /// Like [#sleep(Deadline)], minus the time that the last attempt took.
   public void sleep(Deadline deadline, long waitedMillis) {
+    long ceilingMillis = ceiling.after(failures++).toMillis();
     long millis = ThreadLocalRandom.current().nextLong(ceilingMillis / 2, ceilingMillis + 1);
-    ceilingMillis = Math.min(maxMillis, ceilingMillis * 2);
     long allowed = Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     try {
       Thread.sleep(Math.min(Math.max(0, millis - waitedMillis), allowed));

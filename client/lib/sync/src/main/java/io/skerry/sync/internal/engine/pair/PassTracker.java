@@ -1,6 +1,7 @@
 package io.skerry.sync.internal.engine.pair;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.pacing.BandwidthLimiter;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.EntryType;

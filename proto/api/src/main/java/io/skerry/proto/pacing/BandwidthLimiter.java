@@ -1,4 +1,4 @@
-package io.skerry.sync.internal.engine.pair;
+package io.skerry.proto.pacing;
 
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
@@ -20,18 +20,18 @@ public final class BandwidthLimiter {
   /// Waits until this many bytes may be transferred.
   public void acquire(long bytes) throws InterruptedIOException {
     try {
-      TimeUnit.NANOSECONDS.sleep(reserve(bytes));
+      TimeUnit.NANOSECONDS.sleep(reserve(bytes, System.nanoTime()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
     }
   }
 
-  private synchronized long reserve(long bytes) {
+  /// Returns how long to wait, in nanoseconds.
+  synchronized long reserve(long bytes, long now) {
     if (bytesPerSecond == 0) {
       return 0;
     }
-    long now = System.nanoTime();
     nextNanos =
         Math.max(nextNanos, now - BURST_NANOS) + TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
     return nextNanos - now;
