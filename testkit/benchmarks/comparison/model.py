@@ -21,10 +21,6 @@ IDLE_LEADER_CORES_PER_NODE = 0.21 / 500
 MOVED_REPLICAS_PER_SECOND = 1500
 RACK_NODES = 12
 
-# Limits of the implementation; see docs/limitations.md.
-INLINE_BYTES_PER_GROUP = 16 * 2**30
-OPEN_FILES_PER_GROUP = 350_000
-
 COMMIT_LOOP = "commit loop of the namespace's metadata group"
 
 
@@ -76,9 +72,7 @@ def section(rounds):
            f"{rough(NETWORK_BYTES_PER_SECOND * cost('write', 'storage') / REPLICAS)} cores for writes and "
            f"{rough(NETWORK_BYTES_PER_SECOND * cost('read', 'storage'))} for reads. Every metadata server stores all "
            f"metadata: {rough(FILES * METADATA_BYTES_PER_FILE / 1e9)} GB at the measured {METADATA_BYTES_PER_FILE} bytes "
-           f"per file. The leader has CPU for {rough(CORES / cost('stat', 'leader'))} stats/s. One metadata group "
-           f"tracks {OPEN_FILES_PER_GROUP:,} open files by default, and stores only the first "
-           f"{rough(INLINE_BYTES_PER_GROUP / 4096 / 1e6)} million 4 KiB files inline.")
+           f"per file. The leader has CPU for {rough(CORES / cost('stat', 'leader'))} stats/s.")
     rebuild_hours = FILES * REPLICAS / NODES / MOVED_REPLICAS_PER_SECOND / 3600
     yield (f"Heartbeats take {rough(NODES * IDLE_LEADER_CORES_PER_NODE)} cores of the leader. Repair is limited by the "
            f"number of chunks before their size: at the {MOVED_REPLICAS_PER_SECOND:,} replicas/s that a leader "
