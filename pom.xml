@@ -107,7 +107,7 @@
     <version.assertj>3.12.2</version.assertj>
     <version.awaitility>4.4.1</version.awaitility>
     <version.aws>2.61.10</version.aws>
-    <version.axe>4.6.3</version.axe>
+    <version.axe>4.14.1</version.axe>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.caffeine>3.3.1</version.caffeine>
     <version.checkstyle>14.6.0</version.checkstyle>
@@ -472,9 +472,16 @@
         </exclusions>
       </dependency>
       <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>axe-core</artifactId>
+        <groupId>com.deque.html.axe-core</groupId>
+        <artifactId>selenium</artifactId>
         <version>${version.axe}</version>
+        <exclusions>
+          <!-- The tests use only the script in this jar. -->
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.seleniumhq.selenium</groupId>

@@ -110,8 +110,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>axe-core</artifactId>
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>selenium</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

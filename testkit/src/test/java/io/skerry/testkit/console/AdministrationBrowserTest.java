@@ -183,7 +183,7 @@ class AdministrationBrowserTest {
     submit("Groups of archivist", "Save", "groups", "curators");
     browser.awaitRow("archivist", "Not signed in", "curators");
 
-    browser.click("Add a device for archivist");
+    browser.click("Add device for archivist");
     browser.click("Create invitation");
     browser.awaitText("Other machines cannot join");
     String command = browser.find(".command:has([aria-label='Copy command']) code").getText();

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.openqa.selenium.OutputType;
@@ -241,18 +240,10 @@ final class Browser implements AutoCloseable {
   }
 
   private static String axeSource() throws IOException {
-    Properties pom = new Properties();
-    try (InputStream in = resource("maven/org.webjars.npm/axe-core/pom.properties")) {
-      pom.load(in);
-    }
     try (InputStream in =
-        resource("resources/webjars/axe-core/" + pom.getProperty("version") + "/axe.min.js")) {
+        Objects.requireNonNull(Browser.class.getResourceAsStream("/axe.min.js"))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
-  }
-
-  private static InputStream resource(String name) {
-    return Objects.requireNonNull(Browser.class.getResourceAsStream("/META-INF/" + name), name);
   }
 
   @Override

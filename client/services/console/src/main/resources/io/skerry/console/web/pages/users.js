@@ -127,7 +127,7 @@ const userColumns = (change, query) => [
     title: 'Actions',
     kind: 'actions',
     cell: (user) => html`
-      <${Button} small label="Add a device for ${user.name}" onClick=${() => invite(user, query)}>Add device<//>
+      <${Button} small label="Add device for ${user.name}" onClick=${() => invite(user, query)}>Add device<//>
       <${Button} small label="Groups of ${user.name}" onClick=${() => editGroups(user, change)}>Groups<//>
       <${Button} small label="Revoke ${user.name}" onClick=${() => revoke(user, change)}>Revoke<//>
       <${Button} small kind="ghost" icon="trash" label="Delete user ${user.name}"

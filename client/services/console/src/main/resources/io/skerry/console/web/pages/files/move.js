@@ -24,7 +24,7 @@ const subject = (entries) => (entries.length > 1 ? plural(entries.length, 'item'
 
 const Choice = ({ icon = 'folder', path, title, note, onOpen }) => html`
   <li>
-    <button type="button" aria-label=${title ?? printable(nameOf(path))} onClick=${() => onOpen(path)}>
+    <button type="button" aria-label=${note ? null : title ?? printable(nameOf(path))} onClick=${() => onOpen(path)}>
       <${Icon} name=${icon} />${title ?? html`<${Name} text=${nameOf(path)} />`}
       ${note && html`<span class="muted small">${note}</span>`}
     </button>
