@@ -1047,7 +1047,7 @@
                   <overWrite>true</overWrite>
                 </artifactItem>
               </artifactItems>
-              <includes>licenses/Apache-2.0.txt,licenses/blessing.txt,licenses/BSD-2-Clause.txt,licenses/BSD-3-Clause.txt,licenses/BSL-1.0.txt,licenses/bzip2-1.0.6.txt,licenses/CC0-1.0.txt,licenses/EPL-2.0.txt,licenses/ISC.txt,licenses/MIT.txt,licenses/MIT-0.txt,licenses/MPL-2.0.txt,licenses/OFL-1.1.txt,licenses/OpenSSL.txt,licenses/Zlib.txt</includes>
+              <includes>licenses/Apache-2.0.txt,licenses/blessing.txt,licenses/BSD-2-Clause.txt,licenses/BSD-3-Clause.txt,licenses/BSL-1.0.txt,licenses/bzip2-1.0.6.txt,licenses/CC0-1.0.txt,licenses/EPL-2.0.txt,licenses/GPL-2.0-only.txt,licenses/ISC.txt,licenses/MIT.txt,licenses/MIT-0.txt,licenses/MPL-2.0.txt,licenses/OpenSSL.txt,licenses/Zlib.txt</includes>
               <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
             </configuration>
           </execution>

@@ -28,7 +28,7 @@ import notices
 LARGE_LIBRARY = re.compile(r"librocksdbjni-|org/sqlite/native/|.*/libzstd-jni-")
 UNUSED_FILE = re.compile(
     r"META-INF/[^/]*\.(SF|DSA|RSA)$"
-    r"|.*/pdfjs-dist/[^/]+/(?!legacy/build/pdf(\.worker)?\.min\.mjs$)(build|legacy|web|types|image_decoders)/"
+    r"|.*/pdfjs-dist/[^/]+/(?!build/pdf(\.worker)?\.min\.mjs$)(build|legacy|web|types|image_decoders)/"
 )
 LEGAL_FILE = re.compile(r"(^|/)((licen[cs]e|notice|copying)[^/]*|[^/]*-(license|notice)|about\.html)(?<!\.class)$", re.I)
 # Jars whose libraries are shipped unpacked on Linux, so that processes do not extract them at every start.

@@ -51,8 +51,8 @@ final class Assets {
             "/vendor/hooks.js", preact + "/hooks/dist/hooks.module.js",
             "/vendor/htm.js", library("org.mvnpm", "_static", "htm") + "/dist/htm.module.js",
             "/vendor/marked.js", marked + "/lib/marked.esm.js",
-            "/vendor/pdf.js", pdfjs + "/legacy/build/pdf.min.mjs",
-            "/vendor/pdf-worker.js", pdfjs + "/legacy/build/pdf.worker.min.mjs",
+            "/vendor/pdf.js", pdfjs + "/build/pdf.min.mjs",
+            "/vendor/pdf-worker.js", pdfjs + "/build/pdf.worker.min.mjs",
             "/vendor/uplot.js", uplot + "/dist/uPlot.esm.js",
             "/vendor/uplot.css", uplot + "/dist/uPlot.min.css");
   }
