@@ -1,5 +1,5 @@
 name: Set up the build
-description: Installs JDK 17, JDK 25, Maven and micromamba in a Debian container.
+description: Installs JDK 17, JDK 25, Maven, micromamba and Node.js 26 in a Debian container.
 runs:
   using: composite
   steps:
@@ -20,3 +20,7 @@ runs:
       with:
         init-shell: none
         generate-run-shell: false
+    - shell: bash
+      run: |
+        micromamba create -y -q -p /opt/node -c conda-forge nodejs=26
+        echo /opt/node/bin >>"$GITHUB_PATH"
