@@ -37,7 +37,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The libraries that applications embed lower the release to 17. -->
+    <!-- The modules that Hadoop loads, and the JUnit extension, lower the release to 17. -->
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- format.mode: "check" fails on unformatted files; "apply" (profile "format") rewrites them. format.root
@@ -62,7 +62,7 @@
          themselves. Nothing can depend on a new module until it is added to its layer. -->
     <layer.proto>io.skerry:skerry-proto,io.skerry:skerry-transport,io.skerry:skerry-daemon,io.skerry:skerry-store</layer.proto>
     <layer.servers>io.skerry:skerry-metadata-server,io.skerry:skerry-storage-node</layer.servers>
-    <layer.lib>io.skerry:skerry-client-core,io.skerry:skerry-json,io.skerry:skerry-transfer,io.skerry:skerry-sync-core,io.skerry:skerry-provision</layer.lib>
+    <layer.lib>io.skerry:skerry-client-core,io.skerry:skerry-json,io.skerry:skerry-disk,io.skerry:skerry-transfer,io.skerry:skerry-sync-core,io.skerry:skerry-provision</layer.lib>
     <layer.services>io.skerry:skerry-worker,io.skerry:skerry-mirror,io.skerry:skerry-sync-daemon,io.skerry:skerry-web,io.skerry:skerry-console,io.skerry:skerry-s3</layer.services>
     <layer.dev>io.skerry:skerry-localcluster</layer.dev>
     <layer.frontends>io.skerry:skerry-cli,io.skerry:skerry-fuse,io.skerry:skerry-csi,io.skerry:skerry-client-hadoop</layer.frontends>
@@ -132,10 +132,8 @@
     <version.javassist>3.33.0-GA</version.javassist>
     <version.jctools>4.0.7</version.jctools>
     <version.jetty>12.1.16</version.jetty>
-    <!-- Version 8 needs Java 25. -->
     <version.jgit>7.8.1.202611041320-r</version.jgit>
     <version.jimfs>1.3.2</version.jimfs>
-    <version.jna>5.19.1</version.jna>
     <version.jraft>1.4.1</version.jraft>
     <version.jspecify>1.0.1</version.jspecify>
     <version.jts>1.20.0</version.jts>
@@ -227,6 +225,11 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-disk</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -407,11 +410,6 @@
         <groupId>com.google.jimfs</groupId>
         <artifactId>jimfs</artifactId>
         <version>${version.jimfs}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${version.jna}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial</groupId>

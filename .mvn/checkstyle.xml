@@ -25,11 +25,6 @@
       <property name="tokens" value="METHOD_DEF"/>
       <property name="ignoreOverriddenMethods" value="true"/>
     </module>
-    <!-- C functions have fixed signatures. -->
-    <module name="SuppressionXpathSingleFilter">
-      <property name="checks" value="ParameterNumber"/>
-      <property name="query" value="//METHOD_DEF[MODIFIERS/LITERAL_NATIVE]/IDENT"/>
-    </module>
     <module name="AvoidStarImport"/>
     <module name="UnusedImports"/>
     <module name="OneTopLevelClass"/>

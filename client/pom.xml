@@ -20,6 +20,7 @@
   <modules>
     <module>lib/core</module>
     <module>lib/json</module>
+    <module>lib/disk</module>
     <module>lib/transfer</module>
     <module>lib/sync</module>
     <module>lib/provision</module>

@@ -20,7 +20,6 @@
   <properties>
     <layers.allowed>${layer.servers},${layer.services},${layer.frontends},io.skerry:skerry-standalone</layers.allowed>
     <accp.jar>AmazonCorrettoCryptoProvider-${version.accp}-${native.classifier}.jar</accp.jar>
-    <native.jna>com/sun/jna/linux-x86-64/*.so</native.jna>
     <native.rocksdb>librocksdbjni-linux64.so</native.rocksdb>
     <native.sqlite>org/sqlite/native/Linux/x86_64/*.so</native.sqlite>
     <native.zstd>linux/amd64/*.so</native.zstd>
@@ -116,9 +115,9 @@
                 <!-- Ship native libraries unpacked, so that processes do not extract them at every start. -->
                 <unzip dest="${project.build.directory}/native">
                   <fileset dir="${metadata.lib}" includes="netty-*-${native.classifier}.jar,rocksdbjni-*.jar" />
-                  <fileset dir="${cli.lib}" includes="${accp.jar},jna-*.jar,sqlite-jdbc-*.jar,zstd-jni-*.jar" />
+                  <fileset dir="${cli.lib}" includes="${accp.jar},sqlite-jdbc-*.jar,zstd-jni-*.jar" />
                   <patternset includes="META-INF/native/*.so,com/amazon/**/*.so" />
-                  <patternset includes="${native.rocksdb},${native.jna},${native.sqlite},${native.zstd}" />
+                  <patternset includes="${native.rocksdb},${native.sqlite},${native.zstd}" />
                   <mapper type="flatten" />
                 </unzip>
                 <mkdir dir="${project.build.directory}/unsigned" />
@@ -164,7 +163,6 @@
         </os>
       </activation>
       <properties>
-        <native.jna>com/sun/jna/linux-aarch64/*.so</native.jna>
         <native.rocksdb>librocksdbjni-linux-aarch64.so</native.rocksdb>
         <native.sqlite>org/sqlite/native/Linux/aarch64/*.so</native.sqlite>
         <native.zstd>linux/aarch64/*.so</native.zstd>

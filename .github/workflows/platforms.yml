@@ -29,8 +29,9 @@ jobs:
       - name: Test the client libraries
         shell: bash
         run: |
-          linux_only=(FolderEndpointTest FolderPairTest ForeignDiskTest LargeFileTest LocalStoreTest MixedPairTest
-            MountedFolderTest PortableEndpointTest RepositorySyncTest SystemCallCountTest)
+          linux_only=(DescriptorContractTest FolderEndpointTest FolderPairTest ForeignDiskTest LargeFileTest
+            LinuxBackendTest LocalStoreTest MixedPairTest MountedFolderTest PortableEndpointTest RepositorySyncTest
+            SystemCallCountTest)
           ./mvnw -B -ntp test --fail-at-end -pl client/lib/json,client/lib/sync -am \
             -Dtest="*Test$(printf ',!%s' "${linux_only[@]}")"
 

@@ -122,7 +122,7 @@
                 <configuration>
                   <sourcepath>${project.build.directory}/sources</sourcepath>
                   <!-- The packages that module-info.java does not export to applications. -->
-                  <excludePackageNames>*.internal:*.internal.*:*.proto.files:*.proto.parallel:*.proto.wire:*.sync.namespace:*.transfer:*.transfer.*:*.transport.auth:*.transport.cache:*.transport.limit:*.transport.marshal:*.transport.metrics:*.transport.net</excludePackageNames>
+                  <excludePackageNames>*.disk:*.internal:*.internal.*:*.proto.files:*.proto.parallel:*.proto.wire:*.sync.namespace:*.transfer:*.transfer.*:*.transport.auth:*.transport.cache:*.transport.limit:*.transport.marshal:*.transport.metrics:*.transport.net</excludePackageNames>
                   <additionalDependencies>
                     <additionalDependency>
                       <groupId>org.jspecify</groupId>

@@ -16,10 +16,6 @@
   <name>Skerry JSON</name>
   <description>Writes the library's records as JSON, for all front ends.</description>
 
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>

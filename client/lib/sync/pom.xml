@@ -16,14 +16,14 @@
   <name>Skerry Sync Core</name>
   <description>Two-way synchronization of folders and offline replicas with a cluster.</description>
 
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
       <artifactId>skerry-client-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-disk</artifactId>
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
@@ -32,10 +32,6 @@
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jgit</groupId>

@@ -16,18 +16,14 @@
   <name>Skerry Transfer</name>
   <description>Copies file trees between local disks and clusters.</description>
 
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
       <artifactId>skerry-client-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-disk</artifactId>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jgit</groupId>

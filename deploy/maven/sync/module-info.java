@@ -1,7 +1,6 @@
 /// Folder synchronization and offline replicas. The unqualified exports are the public API.
 module io.skerry.sync {
   requires transitive io.skerry.client;
-  requires com.sun.jna;
   requires java.management;
   requires java.sql;
   requires org.slf4j;

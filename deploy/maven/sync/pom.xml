@@ -16,10 +16,12 @@
   <description>Folder synchronization and encrypted offline replicas for the Skerry distributed file system.</description>
 
   <properties>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.deploy.skip>false</maven.deploy.skip>
     <license-texts.phase>prepare-package</license-texts.phase>
     <sources.phase>package</sources.phase>
     <sources.includes>
+      client/lib/disk/src/main/java/**
       client/lib/transfer/src/main/java/**
       client/lib/sync/src/main/java/**
     </sources.includes>
@@ -40,10 +42,6 @@
           <artifactId>skerry-client-core</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
     </dependency>
     <dependency>
       <groupId>org.xerial</groupId>
@@ -67,7 +65,6 @@
                 <excludes combine.children="append">
                   <exclude>io.skerry:skerry-client</exclude>
                   <exclude>com.github.luben:zstd-jni</exclude>
-                  <exclude>net.java.dev.jna:jna</exclude>
                   <exclude>org.xerial:sqlite-jdbc</exclude>
                   <exclude>org.slf4j:slf4j-api</exclude>
                 </excludes>

@@ -32,7 +32,7 @@ UNUSED_FILE = re.compile(
 )
 LEGAL_FILE = re.compile(r"(^|/)((licen[cs]e|notice|copying)[^/]*|[^/]*-(license|notice)|about\.html)(?<!\.class)$", re.I)
 # Jars whose libraries are shipped unpacked on Linux, so that processes do not extract them at every start.
-UNPACKED_JAR = re.compile(r"AmazonCorretto|jna-|netty-|rocksdbjni-|sqlite-jdbc-|zstd-jni-")
+UNPACKED_JAR = re.compile(r"AmazonCorretto|netty-|rocksdbjni-|sqlite-jdbc-|zstd-jni-")
 
 
 class Platform(NamedTuple):

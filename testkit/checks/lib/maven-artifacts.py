@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 DEPENDENCIES = {
     "skerry-bom": set(),
     "skerry-client": {"zstd-jni"},
-    "skerry-sync": {"skerry-client", "jna", "sqlite-jdbc", "slf4j-api"},
+    "skerry-sync": {"skerry-client", "sqlite-jdbc", "slf4j-api"},
     "skerry-junit": {"skerry-client", "skerry-test-server", "junit-jupiter-api"},
     "skerry-test-server": set(),
 }

@@ -48,7 +48,7 @@ def verify_linux(tree, architecture):
         header = path.read_bytes()[:20]
         require(header[:4] != b"\x7fELF" or header[18] == machine, f"{path} is for another architecture")
     names = [path.name for path in tree.glob("lib/native/*")]
-    for part in "Corretto", "jnidispatch", "tcnative", "epoll", "rocksdb", "sqlite", "zstd":
+    for part in "Corretto", "tcnative", "epoll", "rocksdb", "sqlite", "zstd":
         require(sum(part in name for name in names) == 1, f"lib/native needs one library for {part}, but has {names}")
 
 
@@ -56,7 +56,7 @@ def verify_portable(tree):
     names = {name for jar in tree.glob("lib/*/*.jar") for name in zipfile.ZipFile(jar).namelist()}
     for system in "darwin|Mac", "win|win32|Windows":
         for architecture in "amd64|x86.64", "aarch64":
-            for library in "zstd", "sqlite", "jnidispatch":
+            for library in "zstd", "sqlite":
                 pattern = re.compile(f"({system})[-/]({architecture})/.*{library}")
                 require(any(map(pattern.search, names)), f"no library matches {pattern.pattern}")
     require(not any(name.startswith(("org/rocksdb/", "io/skerry/metadata/")) for name in names), "it includes a server")

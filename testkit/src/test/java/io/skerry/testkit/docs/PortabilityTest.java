@@ -36,7 +36,7 @@ final class PortabilityTest {
   /// The places that deal with the differences between the systems.
   private static final Pattern ADAPTERS =
       Pattern.compile(
-          "/(proto/files|transfer/(disk|linux|local)|sync/(internal/)?folder|syncdaemon/desktop)/");
+          "/(proto/files|skerry/disk|transfer/local|sync/(internal/)?folder|syncdaemon/desktop)/");
 
   /// The other files, and why they work everywhere.
   private static final Map<String, String> EXCEPTIONS =

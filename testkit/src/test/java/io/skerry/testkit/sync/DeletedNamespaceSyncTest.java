@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.Skerry;
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.Direction;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncListener;
@@ -22,7 +23,6 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

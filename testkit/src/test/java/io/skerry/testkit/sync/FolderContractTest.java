@@ -2,9 +2,9 @@ package io.skerry.testkit.sync;
 
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.folder.FolderEndpoint;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

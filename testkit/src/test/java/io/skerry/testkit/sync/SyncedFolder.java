@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.Skerry;
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
@@ -14,7 +15,6 @@ import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.engine.pair.SyncOptions;
 import io.skerry.sync.internal.folder.FolderEndpoint;
 import io.skerry.sync.internal.state.SyncState;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

@@ -26,7 +26,7 @@ final class ArchitectureTest {
           "java.sql..",
           "org.sqlite..",
           "org.eclipse.jgit..",
-          "com.sun.jna..");
+          "io.skerry.disk..");
 
   private final JavaClasses imported =
       new ClassFileImporter()

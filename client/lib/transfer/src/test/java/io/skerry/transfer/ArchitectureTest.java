@@ -6,6 +6,8 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -39,8 +41,7 @@ final class ArchitectureTest {
         .resideInAnyPackage("io.skerry.transfer", "..transfer.store")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage(
-            "..transfer.local", "..transfer.cluster", "..transfer.linux", "..transfer.disk")
+        .resideInAnyPackage("..transfer.local", "..transfer.cluster", "io.skerry.disk")
         .check(imported);
   }
 
@@ -48,8 +49,7 @@ final class ArchitectureTest {
   void storesDoNotUseTheEngine() {
     noClasses()
         .that()
-        .resideInAnyPackage(
-            "..transfer.store", "..transfer.local", "..transfer.cluster", "..transfer.linux")
+        .resideInAnyPackage("..transfer.store", "..transfer.local", "..transfer.cluster")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.skerry.transfer", "..transfer.restore")
@@ -57,13 +57,18 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyTheLocalStoreMakesSystemCalls() {
+  void onlyTheLocalStoreOpensTheDisk() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("..transfer.local", "..transfer.linux")
+        .resideOutsideOfPackage("..transfer.local")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("..transfer.linux", "com.sun.jna..")
+        .belongToAnyOf(DiskBackend.class, Descriptor.class)
+        .check(imported);
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("java.lang.foreign")
         .check(imported);
   }
 }

@@ -44,7 +44,7 @@ final class PublicApiTest {
   void syncUsesOnlyWhatTheClientExportsToIt() throws IOException {
     Set<String> used =
         new ClassFileImporter()
-            .importPackages("io.skerry.sync", "io.skerry.transfer").stream()
+            .importPackages("io.skerry.sync", "io.skerry.transfer", "io.skerry.disk").stream()
                 .filter(it ->
                     !it.getSource().orElseThrow().getUri().toString().contains("test-classes"))
                 .flatMap(it -> it.getDirectDependenciesFromSelf().stream())

@@ -1,7 +1,7 @@
 package io.skerry.fuse.ops;
 
 import io.skerry.client.spi.HostAccount;
-import io.skerry.fuse.linux.NameService;
+import io.skerry.disk.NameService;
 import io.skerry.proto.types.PosixId;
 import java.util.HashMap;
 import java.util.HashSet;

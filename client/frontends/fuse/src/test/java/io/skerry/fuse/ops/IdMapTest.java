@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.spi.HostAccount;
-import io.skerry.fuse.linux.NameService;
+import io.skerry.disk.NameService;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.TrustStore;
+import io.skerry.disk.DiskBackend;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.files.PrivateFiles;
@@ -13,7 +14,6 @@ import io.skerry.sync.internal.folder.FolderEndpoint;
 import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.RecordCipher;
 import io.skerry.sync.internal.state.SyncState;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,12 +4,13 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.Umask;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.ProtectedPaths;
+import io.skerry.disk.DiskBackend;
+import io.skerry.disk.PortableFiles;
+import io.skerry.disk.Stat;
 import io.skerry.proto.files.PrivateFiles;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.plan.Permissions;
-import io.skerry.transfer.disk.FileStat;
-import io.skerry.transfer.disk.PortableFiles;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -38,8 +39,8 @@ final class LocalRoot {
 
   /// Returns the mode for a new directory in the cluster that receives the contents of `folder`.
   static int mode(Path folder) throws IOException {
-    int stored = PortableFiles.hasModes(folder) ? 0777 : FileStat.usualMode(/* directory= */ true);
-    return (FileStat.read(folder).mode() & stored) | 0700;
+    int stored = PortableFiles.hasModes(folder) ? 0777 : Stat.usualMode(/* directory= */ true);
+    return (DiskBackend.PORTABLE.status(folder, /* follow= */ true).mode() & stored) | 0700;
   }
 
   /// Returns whether a folder is owner-only for another reason than the umask.
@@ -58,7 +59,7 @@ final class LocalRoot {
     for (Path name : at.relativize(folder)) {
       at = at.resolve(name);
       if (!Files.isDirectory(at)) {
-        if (FileStat.isUnix(at)) {
+        if (PortableFiles.isUnix(at)) {
           Files.createDirectory(at, PortableFiles.creationMode(at, mode));
         } else {
           PrivateFiles.createDirectory(at);

@@ -74,7 +74,7 @@ final class DivergenceMerge {
   private static Optional<String> removedPath(Change change) {
     return change.kind() == Kind.DELETED
         ? Optional.of(change.path())
-        : change.from().filter(unused -> DivergenceRescue.needsSaving(change));
+        : change.from().filter(_ -> DivergenceRescue.needsSaving(change));
   }
 
   void run(String common) throws IOException {

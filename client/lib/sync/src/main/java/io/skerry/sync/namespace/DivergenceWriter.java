@@ -47,7 +47,7 @@ final class DivergenceWriter {
         file.links() == 1
             ? new AtomicLong()
             : linked.computeIfAbsent(
-                new LinkedFile(file.inode(), attributes), unused -> new AtomicLong());
+                new LinkedFile(file.inode(), attributes), _ -> new AtomicLong());
     synchronized (inode) {
       synchronized (lock(expected)) {
         // The first copy may have been deleted, or belong to another directory quota.

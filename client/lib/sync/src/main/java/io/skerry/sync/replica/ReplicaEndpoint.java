@@ -117,40 +117,46 @@ final class ReplicaEndpoint implements Endpoint {
   private Outcome execute(String path, Entry expected, Operation.Action action) throws IOException {
     check(path, expected);
     Layout layout = Layout.EMPTY;
-    if (action instanceof Operation.Move move) {
-      require(expected.isPresent() && !TreePath.isWithin(move.to(), path), path);
-      check(move.to(), Entry.ABSENT);
-      tree.move(path, move.to());
-      events.add(new ReplicaChange(ReplicaChange.Kind.MOVED, move.to(), Optional.of(path)));
-      return new Outcome.Applied(Entry.ABSENT, layout);
-    } else if (action instanceof Operation.Duplicate copy) {
-      require(expected.isFile(), path);
-      check(copy.to(), Entry.ABSENT);
-      tree.put(
-          copy.to(),
-          Entry.file(
-              StoreCipher.randomId(), expected.stamp(), expected.size(), expected.attributes()));
-      applied(copy.to(), Entry.ABSENT, layout);
-      return new Outcome.Applied(Entry.ABSENT, layout);
-    } else if (action instanceof Operation.SetAttributes set) {
-      require(expected.isPresent(), path);
-      tree.put(path, expected.withAttributes(set.attributes()));
-      return new Outcome.Applied(tree.stat(path), layout);
-    } else if (action instanceof Operation.Write write) {
-      require(!expected.isDirectory(), path);
-      BlockOutputStream.put(tree, path, write.content().array(), write.attributes());
-      layout = write.pieces();
-    } else if (action instanceof Operation.Link link) {
-      require(!expected.isDirectory(), path);
-      tree.put(path, Entry.link(StoreCipher.randomId(), link.target(), link.attributes()));
-    } else if (action instanceof Operation.MakeDirectory directory) {
-      require(expected.isAbsent(), path);
-      tree.put(path, Entry.directory(StoreCipher.randomId(), directory.attributes()));
-    } else if (action instanceof Operation.Delete) {
-      require(expected.isPresent() && tree.list(path).isEmpty(), path);
-      tree.put(path, Entry.ABSENT);
-    } else {
-      throw new IllegalArgumentException("unknown action " + action);
+    switch (action) {
+      case Operation.Move move -> {
+        require(expected.isPresent() && !TreePath.isWithin(move.to(), path), path);
+        check(move.to(), Entry.ABSENT);
+        tree.move(path, move.to());
+        events.add(new ReplicaChange(ReplicaChange.Kind.MOVED, move.to(), Optional.of(path)));
+        return new Outcome.Applied(Entry.ABSENT, layout);
+      }
+      case Operation.Duplicate copy -> {
+        require(expected.isFile(), path);
+        check(copy.to(), Entry.ABSENT);
+        tree.put(
+            copy.to(),
+            Entry.file(
+                StoreCipher.randomId(), expected.stamp(), expected.size(), expected.attributes()));
+        applied(copy.to(), Entry.ABSENT, layout);
+        return new Outcome.Applied(Entry.ABSENT, layout);
+      }
+      case Operation.SetAttributes set -> {
+        require(expected.isPresent(), path);
+        tree.put(path, expected.withAttributes(set.attributes()));
+        return new Outcome.Applied(tree.stat(path), layout);
+      }
+      case Operation.Write write -> {
+        require(!expected.isDirectory(), path);
+        BlockOutputStream.put(tree, path, write.content().array(), write.attributes());
+        layout = write.pieces();
+      }
+      case Operation.Link link -> {
+        require(!expected.isDirectory(), path);
+        tree.put(path, Entry.link(StoreCipher.randomId(), link.target(), link.attributes()));
+      }
+      case Operation.MakeDirectory directory -> {
+        require(expected.isAbsent(), path);
+        tree.put(path, Entry.directory(StoreCipher.randomId(), directory.attributes()));
+      }
+      case Operation.Delete _ -> {
+        require(expected.isPresent() && tree.list(path).isEmpty(), path);
+        tree.put(path, Entry.ABSENT);
+      }
     }
     return applied(path, expected, layout);
   }

@@ -4,8 +4,8 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.VersionStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.disk.FileNames;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transfer.disk.FileNames;
 import java.util.List;
 
 /// Tells who has written an entry. [Authorship] adds who else could.

@@ -1,5 +1,7 @@
 package io.skerry.transfer.local;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -25,13 +27,13 @@ final class AbandonedFiles {
   private static final int REMEMBERED_DIRECTORIES = 4096;
   private static final Duration RETENTION = Duration.ofDays(1);
 
-  private final LocalDisk disk;
+  private final DiskBackend disk;
   private final Path cache;
 
   /// The unfinished files of recently used directories, so that each is listed only once.
   private final Map<Path, List<PartialName>> listed = new LinkedHashMap<>(16, 0.75f, true);
 
-  AbandonedFiles(LocalDisk disk, Path cache) {
+  AbandonedFiles(DiskBackend disk, Path cache) {
     this.disk = disk;
     this.cache = cache;
   }
@@ -41,10 +43,10 @@ final class AbandonedFiles {
   /// @param parent the directory of the target
   /// @param fresh the name of the new attempt
   /// @return the name to use in the target's directory; the file exists if its length is not 0
-  PartialName claim(DirectoryHandle parent, Path target, PartialName fresh, boolean resume) {
+  PartialName claim(Descriptor parent, Path target, PartialName fresh, boolean resume) {
     PartialName result = fresh;
     for (Path directory : List.of(Objects.requireNonNull(target.getParent()), cache)) {
-      Path opened = directory.equals(target.getParent()) ? parent.path() : cache;
+      Path opened = directory.equals(target.getParent()) ? parent.location() : cache;
       for (PartialName name : list(directory, opened)) {
         Path file = opened.resolve(name.text());
         try {
@@ -58,7 +60,8 @@ final class AbandonedFiles {
               && name.length() > 0
               && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             PartialName resumed = fresh.withCheckpoint(name.length(), name.checksum());
-            Files.move(file, parent.path().resolve(resumed.text()), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(
+                file, parent.location().resolve(resumed.text()), StandardCopyOption.ATOMIC_MOVE);
             result = resumed;
           } else if (sameContent || !directory.equals(cache)) {
             Files.delete(file);
@@ -74,7 +77,7 @@ final class AbandonedFiles {
   /// Returns whether a file belongs to this user and no running transfer holds its lock.
   private boolean isAbandoned(Path file) throws IOException {
     LocalEntry entry = LocalEntry.of(disk, file);
-    if (entry.uid() != disk.userId() || PartialFile.isOpen(file)) {
+    if (entry.uid() != disk.userId(file) || PartialFile.isOpen(file)) {
       return false;
     }
     if (!entry.isRegular()) {

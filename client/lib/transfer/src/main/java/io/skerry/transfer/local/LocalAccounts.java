@@ -1,31 +1,18 @@
 package io.skerry.transfer.local;
 
-import static io.skerry.transfer.linux.Libc.cString;
-
-import io.skerry.transfer.linux.Libc;
+import io.skerry.disk.NameService;
 import io.skerry.transfer.store.Accounts;
 import java.util.Optional;
 
-/// The accounts of the system's name service, such as `/etc/passwd` or LDAP.
-enum LocalAccounts implements Accounts {
-  USERS,
-  GROUPS;
-
-  /// Both `struct passwd` and `struct group` start with a name, a password and the ID.
-  private static final int ID_OFFSET = 16;
-
-  // The C library returns static buffers, so lookups are synchronized.
-
+/// The users or groups of this machine.
+record LocalAccounts(NameService names) implements Accounts {
   @Override
-  public synchronized Optional<Integer> id(String name) {
-    return Optional.ofNullable(
-            this == USERS ? Libc.getpwnam(cString(name)) : Libc.getgrnam(cString(name)))
-        .map(account -> account.getInt(ID_OFFSET));
+  public Optional<Integer> id(String name) {
+    return names.id(name).stream().boxed().findAny();
   }
 
   @Override
-  public synchronized Optional<String> name(int id) {
-    return Optional.ofNullable(this == USERS ? Libc.getpwuid(id) : Libc.getgrgid(id))
-        .map(account -> account.getPointer(0).getString(0));
+  public Optional<String> name(int id) {
+    return names.name(id);
   }
 }

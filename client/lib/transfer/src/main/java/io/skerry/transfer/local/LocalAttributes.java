@@ -1,11 +1,16 @@
 package io.skerry.transfer.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
 import io.skerry.client.spi.PosixAcl;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
+import io.skerry.disk.DiskCall;
+import io.skerry.disk.Stat;
 import io.skerry.proto.types.FileType;
-import io.skerry.transfer.disk.FileStat;
 import io.skerry.transfer.store.Losses;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -17,28 +22,22 @@ import java.util.Optional;
 /// Sets the attributes of a local file, without following a symbolic link.
 ///
 /// @param label the path to show in messages
-record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
+record LocalAttributes(
+    DiskBackend disk, Descriptor directory, String name, String label, Losses losses) {
   private static final int SET_ID = 06000;
 
   /// The coarsest timestamp resolution in use, that of FAT.
   private static final long RESOLUTION_SECONDS = 2;
 
-  private interface Change {
-    void run() throws IOException;
-  }
-
   /// Sets as many of the attributes as possible, reports the others, and returns the result.
-  FileStat apply(FileType type, EntryAttributes attributes) throws IOException {
+  Stat apply(FileType type, EntryAttributes attributes) throws IOException {
     // Xattrs come first because they need write permission; chown clears the setuid bit.
-    attributes
-        .xattrs()
-        .forEach((name, value) ->
-            attempt("extended attribute " + name, () -> disk.setXattr(path, name, value)));
+    attributes.xattrs().forEach((key, value) -> setXattr("extended attribute " + key, key, value));
     int mode = attributes.mode();
     if (attributes.owner().isPresent() || attributes.group().isPresent()) {
       int uid = attributes.owner().map(Integer::parseUnsignedInt).orElse(-1);
       int gid = attributes.group().map(Integer::parseUnsignedInt).orElse(-1);
-      if (!attempt("ownership", () -> disk.setOwners(path, uid, gid))) {
+      if (!attempt("ownership", () -> directory.setOwners(name, uid, gid))) {
         mode &= ~SET_ID;
       }
     }
@@ -52,10 +51,14 @@ record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
             : FileAcls.modeWithoutAcl(mode, attributes.acl());
     // The portable backend opens the file for each change, which the new mode may forbid.
     boolean timesSet =
-        attempt("timestamps", () -> disk.setTimes(path, attributes.mtime(), attributes.atime()));
-    Optional<String> refusal = link ? Optional.empty() : failure(() -> disk.setMode(path, wanted));
-    FileStat result =
-        disk.find(path, /* follow= */ false).orElseThrow(() -> new NoSuchFileException(label));
+        attempt(
+            "timestamps", () -> directory.setTimes(name, attributes.mtime(), attributes.atime()));
+    Optional<String> refusal =
+        link ? Optional.empty() : failure(() -> directory.setMode(name, wanted));
+    Stat result = directory.status(name);
+    if (!result.exists()) {
+      throw new NoSuchFileException(label);
+    }
     // Some file systems accept values that they cannot hold.
     if (refusal.isPresent() || (!link && result.isUnix() && (result.mode() & 07777) != wanted)) {
       reportMode(wanted, result, refusal);
@@ -69,7 +72,8 @@ record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
     return result;
   }
 
-  private void reportMode(int wanted, FileStat result, Optional<String> refusal) {
+  private void reportMode(int wanted, Stat result, Optional<String> refusal) {
+    Path path = directory.location().resolve(name);
     if (result.isUnix() && !new LocalEntry(disk, path, result, Optional.empty()).hasMode()) {
       losses.reportUnsupported(
           "the target disk stores no permissions; its mount options decide who can read the files");
@@ -80,22 +84,26 @@ record LocalAttributes(LocalDisk disk, Path path, String label, Losses losses) {
     }
   }
 
-  private boolean setAcl(String name, List<AclEntry> acl) {
-    String kind = name.equals(PosixAcl.DEFAULT) ? "the default ACL" : "the ACL";
-    if (!acl.isEmpty() && attempt(kind, () -> disk.setXattr(path, name, PosixAcl.encode(acl)))) {
+  private boolean setAcl(String key, List<AclEntry> acl) {
+    String kind = key.equals(PosixAcl.DEFAULT) ? "the default ACL" : "the ACL";
+    if (!acl.isEmpty() && setXattr(kind, key, PosixAcl.encode(acl))) {
       return true;
     }
     // Remove what the file has inherited from its directory.
-    return attempt(kind, () -> disk.removeXattr(path, name)) && acl.isEmpty();
+    return attempt(kind, () -> directory.removeXattr(name, key.getBytes(UTF_8))) && acl.isEmpty();
   }
 
-  private boolean attempt(String attribute, Change change) {
+  private boolean setXattr(String attribute, String key, byte[] value) {
+    return attempt(attribute, () -> directory.setXattr(name, key.getBytes(UTF_8), value));
+  }
+
+  private boolean attempt(String attribute, DiskCall.Action change) {
     Optional<String> failure = failure(change);
     failure.ifPresent(reason -> report(attribute, reason));
     return failure.isEmpty();
   }
 
-  private static Optional<String> failure(Change change) {
+  private static Optional<String> failure(DiskCall.Action change) {
     try {
       change.run();
       return Optional.empty();

@@ -1,8 +1,6 @@
 package io.skerry.transfer.local;
 
-import static io.skerry.transfer.linux.Libc.cString;
-
-import io.skerry.transfer.linux.Libc;
+import io.skerry.disk.Descriptor;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Entry;
 import java.io.IOException;
@@ -10,29 +8,32 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /// Reads a local file and locates its holes.
 final class LocalContent implements Content {
-  private static final int SEEK_DATA = 3;
-  private static final int SEEK_HOLE = 4;
 
   private final LocalEntry entry;
   private final FileChannel channel;
 
-  /// A second descriptor, because a channel cannot seek to holes; negative if there are none.
-  private int descriptor;
+  /// Present if there may be holes, to which a channel cannot seek.
+  private final Optional<Descriptor> sparse;
 
-  /// @param path leads to the entry during this call
-  LocalContent(LocalEntry entry, Path path) throws IOException {
+  LocalContent(LocalEntry entry, Descriptor directory, String name) throws IOException {
     this.entry = entry;
-    channel = FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
-    descriptor =
-        entry.status().mayHaveHoles()
-            ? Libc.open(
-                cString(path.toString()), Libc.O_NONBLOCK | Libc.O_CLOEXEC | Libc.O_NOFOLLOW)
-            : -1;
+    channel =
+        FileChannel.open(
+            directory.location().resolve(name), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+    sparse = entry.status().mayHaveHoles() ? tryOpen(directory, name) : Optional.empty();
+  }
+
+  private static Optional<Descriptor> tryOpen(Descriptor directory, String name) {
+    try {
+      return Optional.of(directory.open(name));
+    } catch (IOException e) {
+      return Optional.empty(); // The holes are read as zeros.
+    }
   }
 
   @Override
@@ -42,23 +43,12 @@ final class LocalContent implements Content {
 
   @Override
   public long nextData(long from) {
-    return seek(from, SEEK_DATA, from);
+    return sparse.map(file -> Math.min(file.nextData(from), entry.size())).orElse(from);
   }
 
   @Override
   public long nextHole(long from) {
-    return seek(from, SEEK_HOLE, entry.size());
-  }
-
-  private long seek(long from, int whence, long withoutHoles) {
-    if (descriptor < 0) {
-      return withoutHoles;
-    }
-    long offset = Libc.lseek(descriptor, from, whence);
-    if (offset < 0) {
-      return Libc.errno() == Libc.ENXIO ? entry.size() : withoutHoles;
-    }
-    return Math.min(offset, entry.size());
+    return sparse.map(file -> Math.min(file.nextHole(from), entry.size())).orElse(entry.size());
   }
 
   @Override
@@ -88,10 +78,7 @@ final class LocalContent implements Content {
 
   @Override
   public void close() throws IOException {
-    if (descriptor >= 0) {
-      Libc.close(descriptor);
-      descriptor = -1;
-    }
+    sparse.ifPresent(Descriptor::close);
     channel.close();
   }
 }

@@ -7,11 +7,12 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.Umask;
 import io.skerry.client.config.ProtectedPaths;
 import io.skerry.client.spi.PosixAcl;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
+import io.skerry.disk.FileNames;
+import io.skerry.disk.PortableFiles;
+import io.skerry.disk.Stat;
 import io.skerry.proto.types.FileType;
-import io.skerry.transfer.disk.DiskBackend;
-import io.skerry.transfer.disk.FileNames;
-import io.skerry.transfer.disk.FileStat;
-import io.skerry.transfer.disk.PortableFiles;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.FileId;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -58,21 +60,21 @@ final class LocalEntry implements Entry {
   /// Whether each device has modes. Asking the system takes milliseconds.
   private static final Map<Long, Boolean> HAS_MODES = new ConcurrentHashMap<>();
 
-  private final LocalDisk disk;
+  private final DiskBackend disk;
   private final Path file;
-  private final FileStat status;
+  private final Stat status;
   private final FileType type;
   private final FileId id;
 
   /// The directory in which the entry was found, if the user has not typed its path.
   private final Optional<FileId> parent;
 
-  LocalEntry(LocalDisk disk, Path file, FileStat status, Optional<FileId> parent) {
+  LocalEntry(DiskBackend disk, Path file, Stat status, Optional<FileId> parent) {
     this.parent = parent;
     this.disk = disk;
     this.file = file;
     this.status = status;
-    this.type = typeOf(status.mode() & FileStat.TYPE);
+    this.type = typeOf(status.mode() & Stat.TYPE);
     this.id =
         new FileId(
             Long.toHexString(status.device()), status.isUnix() ? status.inode() : hashOfPath());
@@ -94,23 +96,29 @@ final class LocalEntry implements Entry {
     return FileType.SOCKET; // an anonymous inode, such as an eventfd
   }
 
-  static LocalEntry of(LocalDisk disk, Path file, Optional<FileId> parent) throws IOException {
+  static LocalEntry of(DiskBackend disk, Path file, Optional<FileId> parent) throws IOException {
     return find(disk, file, parent)
         .orElseThrow(() -> new NoSuchFileException(LocalStore.textOf(file)));
   }
 
-  static LocalEntry of(LocalDisk disk, Path file) throws IOException {
+  static LocalEntry of(DiskBackend disk, Path file) throws IOException {
     return of(disk, file, Optional.empty());
   }
 
-  static Optional<LocalEntry> find(LocalDisk disk, Path file, Optional<FileId> parent)
+  static Optional<LocalEntry> find(DiskBackend disk, Path file, Optional<FileId> parent)
       throws IOException {
-    return DirectoryHandle.at(disk, file, parent, path -> disk.find(path, /* follow= */ false))
-        .map(status -> new LocalEntry(disk, file, status, parent));
+    Directories.Call<Stat> lookup =
+        (directory, name) -> disk.status(directory.location().resolve(name), /* follow= */ false);
+    return parent.isEmpty()
+        ? find(disk, file, /* follow= */ false)
+        : Optional.of(Directories.at(disk, file, parent, lookup))
+            .filter(Stat::exists)
+            .map(status -> new LocalEntry(disk, file, status, parent));
   }
 
-  static Optional<LocalEntry> find(LocalDisk disk, Path file, boolean follow) throws IOException {
-    return disk.find(file, follow)
+  static Optional<LocalEntry> find(DiskBackend disk, Path file, boolean follow) throws IOException {
+    return Optional.of(disk.status(file, follow))
+        .filter(Stat::exists)
         .map(status -> new LocalEntry(disk, file, status, Optional.empty()));
   }
 
@@ -120,11 +128,11 @@ final class LocalEntry implements Entry {
   }
 
   /// Runs an operation on this name in the directory in which it was found.
-  <T> T access(DirectoryHandle.Call<T> call) throws IOException {
-    return DirectoryHandle.at(disk, file, parent, call);
+  <T> T access(Directories.Call<T> call) throws IOException {
+    return Directories.at(disk, file, parent, call);
   }
 
-  FileStat status() {
+  Stat status() {
     return status;
   }
 
@@ -145,7 +153,7 @@ final class LocalEntry implements Entry {
 
   @Override
   public int mode() {
-    return status.mode() & (hasMode() ? 07777 : FileStat.usualMode(isDirectory()));
+    return status.mode() & (hasMode() ? 07777 : Stat.usualMode(isDirectory()));
   }
 
   @Override
@@ -189,28 +197,25 @@ final class LocalEntry implements Entry {
   @Override
   public String permanentId() {
     // Where Java has no creation time, it reports the mtime.
-    boolean known = disk.backend() == DiskBackend.LINUX || !status.isUnix();
+    boolean known = status.origin() != Stat.Origin.UNIX;
     return id().inode() + "/" + (known ? status.btime() : "");
   }
 
   @Override
   public String linkTarget() throws IOException {
-    return access(disk::readLink)
+    return FileNames.decode(access(Descriptor::readLink))
         .orElseThrow(() -> new FileSystemException(path(), null, "link target is not valid UTF-8"));
   }
 
   @Override
   public EntryAttributes attributes(Losses omitted) throws IOException {
-    if (isDevice() && disk.backend() == DiskBackend.PORTABLE) {
+    if (isDevice() && disk == DiskBackend.PORTABLE) {
       throw new FileSystemException(path(), null, "copying a device requires Linux");
     }
     if (isSpecial() && !status.isUnix()) {
       throw new FileSystemException(path(), null, "cannot copy a junction or other reparse point");
     }
-    Map<String, byte[]> xattrs =
-        access(at ->
-            disk.readXattrs(
-                at, status, text -> omitted.report(text.replace(at + ": ", file + ": "))));
+    Map<String, byte[]> xattrs = access((directory, name) -> readXattrs(directory, name, omitted));
     List<AclEntry> acl = decodeAcl(xattrs.remove(PosixAcl.ACCESS));
     List<AclEntry> defaults = decodeAcl(xattrs.remove(PosixAcl.DEFAULT));
     var attributes =
@@ -229,6 +234,21 @@ final class LocalEntry implements Entry {
         attributes.isOwnerOnly() && Umask.isOwnerOnly(Umask.ofProcess(), isDirectory()));
   }
 
+  /// Returns a mutable map of the user xattrs and the encoded ACLs.
+  private Map<String, byte[]> readXattrs(Descriptor directory, String name, Losses omitted)
+      throws IOException {
+    Map<String, byte[]> xattrs = new TreeMap<>();
+    for (byte[] raw : directory.xattrKeys(name)) {
+      String key = FileNames.decode(raw).orElse("whose name is not UTF-8");
+      if (key.startsWith("user.") || key.equals(PosixAcl.ACCESS) || key.equals(PosixAcl.DEFAULT)) {
+        directory.xattr(name, raw).ifPresent(value -> xattrs.put(key, value));
+      } else if (!key.equals("security.selinux")) { // assigned by each machine's own policy
+        omitted.report(file + ": extended attribute " + key + " is not copied");
+      }
+    }
+    return xattrs;
+  }
+
   private List<AclEntry> decodeAcl(byte @Nullable [] value) throws IOException {
     return value == null
         ? List.of()
@@ -238,18 +258,18 @@ final class LocalEntry implements Entry {
 
   @Override
   public Content open() throws IOException {
-    return access(at -> new LocalContent(this, at));
+    return access((directory, name) -> new LocalContent(this, directory, name));
   }
 
   @Override
   @SuppressWarnings("StreamResourceLeak") // closed with the listing
   public Listing list() throws IOException {
     DirectoryStream<Path> stream;
-    try (DirectoryHandle directory = DirectoryHandle.open(disk, file, id)) {
+    try (Descriptor directory = Directories.open(disk, file, id)) {
       stream =
           Files.newDirectoryStream(
-              directory.path(),
-              it -> !disk.backend().ignoredNames().contains(String.valueOf(it.getFileName())));
+              directory.location(),
+              it -> !disk.ignoredNames().contains(String.valueOf(it.getFileName())));
     } catch (FileSystemException e) {
       throw LocalStore.withPath(path(), e);
     }
@@ -280,7 +300,10 @@ final class LocalEntry implements Entry {
           if (!PortableFiles.isDecodable(entry)) {
             throw new FileSystemException(entry.toString(), null, "file name is not valid UTF-8");
           }
-          return of(disk, disk.path(LocalStore.textOf(entry)), Optional.of(id));
+          return of(
+              disk,
+              LocalStore.parse(file.getFileSystem(), LocalStore.textOf(entry)),
+              Optional.of(id));
         });
   }
 

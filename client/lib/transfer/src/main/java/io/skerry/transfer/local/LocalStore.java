@@ -3,12 +3,14 @@ package io.skerry.transfer.local;
 import io.skerry.client.Umask;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.ProtectedPaths;
-import io.skerry.client.config.TrustStore;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.DiskException.Kind;
+import io.skerry.disk.FileNames;
+import io.skerry.disk.PortableFiles;
+import io.skerry.disk.Stat;
 import io.skerry.proto.types.FileType;
-import io.skerry.transfer.disk.DiskBackend;
-import io.skerry.transfer.disk.FileNames;
-import io.skerry.transfer.disk.FileStat;
-import io.skerry.transfer.disk.PathDirectory;
 import io.skerry.transfer.repository.Download;
 import io.skerry.transfer.repository.RepositoryGuard;
 import io.skerry.transfer.store.Accounts;
@@ -23,8 +25,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystem;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -34,7 +36,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -45,9 +46,9 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 /// to reach the disk.
 public final class LocalStore implements Store, Closeable {
   private static final int MAX_LISTINGS = 64;
-  private static final String SYNC_MARKER = TrustStore.FOLDER_ID.split("/", 2)[0];
 
-  private final LocalDisk disk;
+  private final DiskBackend disk;
+  private final FileSystem files;
   private final ProtectedPaths protectedPaths;
   private final RepositoryGuard repositories;
   private final AbandonedFiles abandoned;
@@ -74,29 +75,25 @@ public final class LocalStore implements Store, Closeable {
       throws IOException {
     this.protectedPaths = ProtectedPaths.of(user);
     this.repositories = new RepositoryGuard(user);
-    this.disk =
-        DiskBackend.select(cache, user) == DiskBackend.LINUX
-            ? new LinuxDisk()
-            : new PortableDisk(cache.getFileSystem());
+    this.disk = DiskBackend.select(cache, user);
+    this.files = cache.getFileSystem();
     this.abandoned = new AbandonedFiles(disk, cache);
     this.keepBesideTarget = keepBesideTarget;
   }
 
-  /// Starts to load the native library that a store will need. A failure recurs on first use.
+  /// Starts to link the native calls that a store will need. A failure recurs on first use.
   public static void preload(ProcessEnvironment user) {
-    if (DiskBackend.select(user.directory(), user) == DiskBackend.LINUX) {
-      var unused = CompletableFuture.supplyAsync(() -> new LinuxDisk().userId());
-    }
+    DiskBackend.select(user.directory(), user).preload();
   }
 
   /// Returns the effective user ID of this process, as an unsigned value.
   public int currentUid() throws IOException {
-    return disk.userId();
+    return disk.userId(files.getPath(""));
   }
 
   /// Returns whether the store knows the accounts of this machine, so that it can copy owners.
   public boolean hasOwners() {
-    return disk.backend() == DiskBackend.LINUX;
+    return disk == DiskBackend.LINUX;
   }
 
   /// Returns a path in the form that the store expects, with slashes between its names.
@@ -104,14 +101,34 @@ public final class LocalStore implements Store, Closeable {
     return path.toString().replace(path.getFileSystem().getSeparator(), "/");
   }
 
-  LocalDisk disk() {
+  DiskBackend disk() {
     return disk;
+  }
+
+  Path path(String text) throws IOException {
+    return parse(files, text);
+  }
+
+  /// Parses a path, whose last name may come from another system.
+  ///
+  /// @throws IOException if this system would take that name for something else
+  static Path parse(FileSystem files, String text) throws IOException {
+    int slash = text.lastIndexOf('/');
+    try {
+      if (slash < 0
+          || PortableFiles.child(files.getPath(""), text.substring(slash + 1)).isPresent()) {
+        return files.getPath(text);
+      }
+    } catch (InvalidPathException e) {
+      // Reported below.
+    }
+    throw new FileSystemException(text, null, FileNames.UNSTORABLE);
   }
 
   @Override
   public Optional<Entry> find(Location location) throws IOException {
-    Path path = disk.path(location.path());
-    Optional<LocalEntry> found = LocalEntry.find(disk, path, DirectoryHandle.parentOf(location));
+    Path path = path(location.path());
+    Optional<LocalEntry> found = LocalEntry.find(disk, path, Directories.parentOf(location));
     if (found.isPresent() && location.parentInode() != 0) { // The user has not typed this name.
       requireExact(path);
     }
@@ -122,12 +139,16 @@ public final class LocalStore implements Store, Closeable {
   private void requireExact(Path existing) throws IOException {
     Path parent = existing.getParent();
     String name = String.valueOf(existing.getFileName());
-    if (parent == null
-        || listings.getOrDefault(parent, Set.of()).contains(name)
-        || !FileNames.isAmbiguous(new PathDirectory(parent), name)) {
+    if (parent == null || listings.getOrDefault(parent, Set.of()).contains(name)) {
       return;
     }
-    Set<String> names = Set.copyOf(new PathDirectory(parent).names());
+    Set<String> names;
+    try (Descriptor directory = disk.locate(parent)) {
+      if (!FileNames.isAmbiguous(directory, name)) {
+        return;
+      }
+      names = Set.copyOf(directory.names());
+    }
     if (listings.size() >= MAX_LISTINGS) {
       listings.clear();
     }
@@ -139,12 +160,12 @@ public final class LocalStore implements Store, Closeable {
 
   @Override
   public Optional<Entry> resolve(String path) throws IOException {
-    return LocalEntry.find(disk, disk.path(path), /* follow= */ true).map(entry -> entry);
+    return LocalEntry.find(disk, path(path), /* follow= */ true).map(entry -> entry);
   }
 
   @Override
   public boolean admits(Location target, boolean directory) throws IOException {
-    Path path = disk.path(target.path());
+    Path path = path(target.path());
     if (protectedPaths.refuses(path, directory)) {
       throw new FileSystemException(
           target.path(), null, "reserved for Skerry's own files; download to another directory");
@@ -155,15 +176,15 @@ public final class LocalStore implements Store, Closeable {
   @Override
   public void expect(Location target) {
     try {
-      repositories.expect(disk.path(target.path()));
-    } catch (IOException | InvalidPathException e) {
+      repositories.expect(path(target.path()));
+    } catch (IOException e) {
       // The copy reports a name that cannot be stored.
     }
   }
 
   @Override
   public void screen(Location target, Download entry) throws IOException {
-    if (!repositories.admits(disk.path(target.path()), entry)) {
+    if (!repositories.admits(path(target.path()), entry)) {
       throw new FileSystemException(
           target.path(),
           null,
@@ -178,7 +199,7 @@ public final class LocalStore implements Store, Closeable {
   }
 
   private static boolean isSyncMarker(String path) {
-    return FileNames.fold(path.substring(path.lastIndexOf('/') + 1)).equals(SYNC_MARKER);
+    return FileNames.fold(path.substring(path.lastIndexOf('/') + 1)).equals(FileNames.SYNC_MARKER);
   }
 
   @Override
@@ -213,53 +234,63 @@ public final class LocalStore implements Store, Closeable {
         return file.publish(creation.attributes(), creation.replace(), losses);
       }
     }
-    Path target = disk.path(creation.target().path());
-    Optional<FileId> parent = DirectoryHandle.parentOf(creation.target());
-    try (DirectoryHandle directory = DirectoryHandle.ofParent(disk, target, parent)) {
+    Path target = path(creation.target().path());
+    Optional<FileId> parent = Directories.parentOf(creation.target());
+    try (Descriptor directory = Directories.openParent(disk, target, parent)) {
       if (creation.body() instanceof Creation.Directory) {
-        disk.makeDirectory(directory.resolve(target));
+        directory.makeDirectory(Directories.nameOf(target), 0700);
       } else {
-        PartialName name = abandoned.claim(directory, target, PartialName.of(target, ""), false);
-        Path temporary = directory.path().resolve(name.text());
+        String temporary =
+            abandoned.claim(directory, target, PartialName.of(target, ""), false).text();
         try {
-          createNode(temporary, creation, losses);
-          rename(temporary, directory, target, creation.replace());
+          createNode(directory, temporary, creation, losses);
+          rename(directory, temporary, target, creation.replace());
         } finally {
-          Files.deleteIfExists(temporary);
+          directory.remove(temporary);
         }
       }
-      FileStat status = LocalEntry.of(disk, directory.resolve(target)).status();
+      Stat status = directory.status(Directories.nameOf(target));
+      if (!status.exists()) {
+        throw new NoSuchFileException(textOf(target));
+      }
       return new LocalEntry(disk, target, status, parent);
     }
   }
 
-  private void createNode(Path path, Creation creation, Losses losses) throws IOException {
-    LocalAttributes attributes = new LocalAttributes(disk, path, creation.target().path(), losses);
+  private void createNode(Descriptor directory, String name, Creation creation, Losses losses)
+      throws IOException {
+    var attributes = new LocalAttributes(disk, directory, name, creation.target().path(), losses);
     if (creation.body() instanceof Creation.SymbolicLink link) {
-      disk.makeSymbolicLink(path, link.text());
+      directory.makeLink(name, link.text());
       attributes.apply(FileType.SYMBOLIC_LINK, creation.attributes());
     } else if (creation.body() instanceof Creation.Special special) {
-      disk.makeSpecial(path, special);
+      int type = LocalEntry.TYPE_BITS.getOrDefault(special.type(), 0);
+      directory.makeSpecial(name, type | 0600, special.device());
       attributes.apply(special.type(), creation.attributes());
     } else if (creation.body() instanceof Creation.HardLink link) {
-      disk.makeHardLink(path, disk.path(link.path()));
-      FileStat created = LocalEntry.of(disk, path).status();
+      directory.makeHardLink(name, path(link.path()));
+      Stat created = directory.status(name);
       if (created.isUnix() && created.inode() != link.inode()) {
-        throw new FileSystemException(path.toString(), null, link.path() + " was replaced");
+        throw new FileSystemException(name, null, link.path() + " was replaced");
       }
     }
   }
 
-  void rename(Path from, DirectoryHandle directory, Path to, boolean replace) throws IOException {
-    try {
-      disk.rename(from, directory.resolve(to), /* replace= */ false);
-    } catch (FileAlreadyExistsException e) {
-      requireExact(to);
-      if (!replace) {
-        throw e;
-      }
-      disk.rename(from, directory.resolve(to), /* replace= */ true);
+  /// Gives a finished entry in the directory of `target` its name.
+  void rename(Descriptor directory, String temporary, Path target, boolean replace)
+      throws IOException {
+    String name = Directories.nameOf(target);
+    if (directory.renameIfAbsent(temporary, directory, name, /* isPrivate= */ true)) {
+      return;
     }
+    requireExact(target);
+    if (!replace) {
+      throw new FileAlreadyExistsException(textOf(target));
+    }
+    if (directory.status(name).isDirectory()) { // Java would replace an empty one.
+      throw new FileSystemException(textOf(target), null, "Is a directory");
+    }
+    directory.rename(temporary, directory, name);
   }
 
   @Override
@@ -268,12 +299,12 @@ public final class LocalStore implements Store, Closeable {
       String path = update.entry().path();
       try {
         LocalEntry entry = (LocalEntry) update.entry();
-        var unused =
-            entry.access(at -> {
-              if (LocalEntry.of(disk, at).type() != entry.type()) {
+        var _ =
+            entry.access((directory, name) -> {
+              if (LocalEntry.of(disk, directory.location().resolve(name)).type() != entry.type()) {
                 throw new NoSuchFileException(path);
               }
-              return new LocalAttributes(disk, at, path, losses)
+              return new LocalAttributes(disk, directory, name, path, losses)
                   .apply(entry.type(), update.attributes());
             });
       } catch (IOException e) {
@@ -284,12 +315,11 @@ public final class LocalStore implements Store, Closeable {
 
   @Override
   public PendingFile begin(Location location, String tag, boolean resume) throws IOException {
-    Path target = disk.path(location.path());
+    Path target = path(location.path());
     closing.readLock().lock();
     try {
       requireOpen();
-      DirectoryHandle directory =
-          DirectoryHandle.ofParent(disk, target, DirectoryHandle.parentOf(location));
+      Descriptor directory = Directories.openParent(disk, target, Directories.parentOf(location));
       try {
         PartialName name = abandoned.claim(directory, target, PartialName.of(target, tag), resume);
         PartialFile file = new PartialFile(this, location, directory, name, !tag.isEmpty());
@@ -333,12 +363,12 @@ public final class LocalStore implements Store, Closeable {
 
   @Override
   public Accounts users() {
-    return disk.users();
+    return new LocalAccounts(disk.users());
   }
 
   @Override
   public Accounts groups() {
-    return disk.groups();
+    return new LocalAccounts(disk.groups());
   }
 
   /// Suspends all unfinished files and refuses new ones. May be called during a transfer.
@@ -358,17 +388,22 @@ public final class LocalStore implements Store, Closeable {
   /// Returns an equivalent of `cause` that names `path`, instead of a temporary name or none.
   public static FileSystemException withPath(String path, IOException cause) {
     FileSystemException result;
-    if (cause instanceof NoSuchFileException) {
+    if (cause instanceof NoSuchFileException || is(cause, Kind.NOT_FOUND)) {
       result = new NoSuchFileException(path);
-    } else if (cause instanceof AccessDeniedException) {
+    } else if (cause instanceof AccessDeniedException
+        || (is(cause, Kind.DENIED) && cause.getCause() instanceof AccessDeniedException)) {
       result = new AccessDeniedException(path);
-    } else if (cause instanceof FileAlreadyExistsException) {
+    } else if (cause instanceof FileAlreadyExistsException || is(cause, Kind.EXISTS)) {
       result = new FileAlreadyExistsException(path);
     } else {
       result = new FileSystemException(path, null, reasonOf(cause));
     }
     result.initCause(cause);
     return result;
+  }
+
+  private static boolean is(IOException cause, Kind kind) {
+    return cause instanceof DiskException known && known.is(kind);
   }
 
   static String reasonOf(IOException cause) {

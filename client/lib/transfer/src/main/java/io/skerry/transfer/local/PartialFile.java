@@ -1,9 +1,10 @@
 package io.skerry.transfer.local;
 
 import io.skerry.client.EntryAttributes;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.PortableFiles;
+import io.skerry.disk.Stat;
 import io.skerry.proto.types.FileType;
-import io.skerry.transfer.disk.FileStat;
-import io.skerry.transfer.disk.PortableFiles;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.FileId;
 import io.skerry.transfer.store.Location;
@@ -34,7 +35,7 @@ final class PartialFile implements PendingFile {
   private final LocalStore store;
   private final Path target;
   private final Optional<FileId> parent;
-  private final DirectoryHandle directory;
+  private final Descriptor directory;
   private final FileChannel channel;
   private PartialName name;
   private long position;
@@ -43,15 +44,11 @@ final class PartialFile implements PendingFile {
 
   /// @param directory that of the target; closed together with this file
   PartialFile(
-      LocalStore store,
-      Location target,
-      DirectoryHandle directory,
-      PartialName name,
-      boolean resumable)
+      LocalStore store, Location target, Descriptor directory, PartialName name, boolean resumable)
       throws IOException {
     this.store = store;
-    this.target = store.disk().path(target.path());
-    this.parent = DirectoryHandle.parentOf(target);
+    this.target = store.path(target.path());
+    this.parent = Directories.parentOf(target);
     this.directory = directory;
     this.name = name;
     checksum = resumable ? Optional.of(verifiedPrefix()) : Optional.empty();
@@ -82,7 +79,7 @@ final class PartialFile implements PendingFile {
   }
 
   private Path path() {
-    return directory.path().resolve(name.text());
+    return directory.location().resolve(name.text());
   }
 
   private PrefixChecksum verifiedPrefix() throws IOException {
@@ -118,7 +115,7 @@ final class PartialFile implements PendingFile {
 
   private void checkpoint(PrefixChecksum written) throws IOException {
     PartialName next = name.withCheckpoint(written.length(), written.value());
-    PortableFiles.rename(path(), directory.path().resolve(next.text()));
+    directory.rename(name.text(), directory, next.text());
     name = next;
   }
 
@@ -145,10 +142,10 @@ final class PartialFile implements PendingFile {
       }
       // A network file system reports write errors only now.
       channel.close();
-      FileStat status =
-          new LocalAttributes(store.disk(), path(), target.toString(), losses)
+      Stat status =
+          new LocalAttributes(store.disk(), directory, name.text(), target.toString(), losses)
               .apply(FileType.REGULAR, attributes);
-      store.rename(path(), directory, target, replace);
+      store.rename(directory, name.text(), target, replace);
       finish();
       return new LocalEntry(store.disk(), target, status, parent);
     } catch (IOException e) {

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// The entries of a repository that can make Git or Mercurial run commands; see
-/// `gitrepository-layout(5)`. All names are [folded][io.skerry.transfer.disk.FileNames#fold].
+/// `gitrepository-layout(5)`. All names are [folded][io.skerry.disk.FileNames#fold].
 final class ControlFiles {
   /// The names by which Git recognizes its directory, whatever that is called.
   static final Set<String> MARKERS = Set.of("head", "objects", "refs", "commondir", "worktrees");

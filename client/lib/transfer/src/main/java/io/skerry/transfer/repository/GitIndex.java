@@ -2,7 +2,7 @@ package io.skerry.transfer.repository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skerry.transfer.disk.FileNames;
+import io.skerry.disk.FileNames;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.skerry.transfer.repository;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.transfer.disk.FileNames;
+import io.skerry.disk.FileNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.ProtectedPaths;
-import io.skerry.transfer.disk.FileNames;
-import io.skerry.transfer.disk.PathDirectory;
+import io.skerry.disk.FileNames;
+import io.skerry.disk.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -168,9 +168,7 @@ public final class RepositoryGuard {
   private static boolean holdsOnlyInertEntries(Directory repository, Path directory)
       throws IOException {
     List<Path> entries =
-        Files.isDirectory(directory, NOFOLLOW_LINKS)
-            ? new PathDirectory(directory).entries()
-            : List.of();
+        Files.isDirectory(directory, NOFOLLOW_LINKS) ? PortableFiles.list(directory) : List.of();
     for (Path path : entries) {
       List<String> names = new ArrayList<>();
       repository.real().relativize(path).forEach(name -> names.add(nameOf(name)));

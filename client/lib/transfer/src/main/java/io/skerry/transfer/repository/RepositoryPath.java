@@ -1,6 +1,6 @@
 package io.skerry.transfer.repository;
 
-import io.skerry.transfer.disk.FileNames;
+import io.skerry.disk.FileNames;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.transfer.disk.DiskBackend;
+import io.skerry.disk.DiskBackend;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;

@@ -104,9 +104,9 @@ public final class MemoryStore implements Store {
   /// Creates or changes a file in place, and creates its ancestors. Its time is always the same.
   public synchronized void put(String path, byte[] data) {
     for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
-      names.computeIfAbsent(path.substring(0, slash), unused -> newInode(FileType.DIRECTORY, 0755));
+      names.computeIfAbsent(path.substring(0, slash), _ -> newInode(FileType.DIRECTORY, 0755));
     }
-    Inode file = names.computeIfAbsent(path, unused -> newInode(FileType.REGULAR, 0644));
+    Inode file = names.computeIfAbsent(path, _ -> newInode(FileType.REGULAR, 0644));
     file.data = data;
     file.version++;
   }
@@ -172,20 +172,22 @@ public final class MemoryStore implements Store {
 
   private synchronized Inode inodeFor(Creation creation) throws IOException {
     EntryAttributes attributes = creation.attributes();
-    if (creation.body() instanceof Creation.HardLink link) {
-      return Optional.ofNullable(names.get(link.path()))
-          .filter(it -> it.number == link.inode())
-          .orElseThrow(() -> new NoSuchFileException(link.path()));
-    } else if (creation.body() instanceof Creation.Regular file) {
-      byte[] data = Arrays.copyOf(file.data().array(), file.data().limit());
-      return new Inode(++lastInode, FileType.REGULAR, data, attributes);
-    } else if (creation.body() instanceof Creation.SymbolicLink link) {
-      return new Inode(
-          ++lastInode, FileType.SYMBOLIC_LINK, link.text().getBytes(UTF_8), attributes);
-    } else if (creation.body() instanceof Creation.Special special) {
-      return new Inode(++lastInode, special.type(), new byte[0], attributes);
-    }
-    return new Inode(++lastInode, FileType.DIRECTORY, new byte[0], attributes);
+    return switch (creation.body()) {
+      case Creation.HardLink link ->
+          Optional.ofNullable(names.get(link.path()))
+              .filter(it -> it.number == link.inode())
+              .orElseThrow(() -> new NoSuchFileException(link.path()));
+      case Creation.Regular file -> {
+        byte[] data = Arrays.copyOf(file.data().array(), file.data().limit());
+        yield new Inode(++lastInode, FileType.REGULAR, data, attributes);
+      }
+      case Creation.SymbolicLink link ->
+          new Inode(++lastInode, FileType.SYMBOLIC_LINK, link.text().getBytes(UTF_8), attributes);
+      case Creation.Special special ->
+          new Inode(++lastInode, special.type(), new byte[0], attributes);
+      case Creation.Directory _ ->
+          new Inode(++lastInode, FileType.DIRECTORY, new byte[0], attributes);
+    };
   }
 
   private synchronized Entry link(Location target, Inode inode, boolean replace)

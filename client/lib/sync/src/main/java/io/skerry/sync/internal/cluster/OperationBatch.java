@@ -132,16 +132,17 @@ final class OperationBatch {
 
   private NewEntry newEntry(Operation operation) throws IOException {
     String target = tree.resolveNew(operation.path());
-    if (operation.action() instanceof Operation.Write write) {
-      return NewEntry.file(target, write.content(), tree.forFile(write.attributes()));
-    } else if (operation.action() instanceof Operation.Link link) {
-      return tree.newLink(target, link);
-    } else if (operation.action() instanceof Operation.MakeDirectory directory) {
-      Attributes wanted = directory.attributes();
-      int mode = wanted.mode() | (tree.isExact() ? 0 : EntryUpdate.OWNER);
-      return NewEntry.directory(target, tree.forEntry(wanted.withMode(mode)));
-    }
-    throw new StaleEntryException(operation.path());
+    return switch (operation.action()) {
+      case Operation.Write write ->
+          NewEntry.file(target, write.content(), tree.forFile(write.attributes()));
+      case Operation.Link link -> tree.newLink(target, link);
+      case Operation.MakeDirectory directory -> {
+        Attributes wanted = directory.attributes();
+        int mode = wanted.mode() | (tree.isExact() ? 0 : EntryUpdate.OWNER);
+        yield NewEntry.directory(target, tree.forEntry(wanted.withMode(mode)));
+      }
+      default -> throw new StaleEntryException(operation.path());
+    };
   }
 
   /// @param status may describe a later state, or have only an ID if the entry is already deleted

@@ -1,6 +1,6 @@
 package io.skerry.sync.internal.endpoint;
 
-import io.skerry.transfer.disk.FileNames;
+import io.skerry.disk.FileNames;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;

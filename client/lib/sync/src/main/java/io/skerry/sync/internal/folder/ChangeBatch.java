@@ -1,5 +1,13 @@
 package io.skerry.sync.internal.folder;
 
+import io.skerry.client.spi.PosixAcl;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskCall;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.DiskException.Kind;
+import io.skerry.disk.FileNames;
+import io.skerry.disk.FlushSet;
+import io.skerry.disk.Stat;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.EntryException;
@@ -8,8 +16,6 @@ import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Outcome;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.folder.DiskException.Kind;
-import io.skerry.transfer.disk.FileNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -439,7 +445,7 @@ final class ChangeBatch {
     try (Descriptor directory = parent.openDirectory(target.name())) {
       int created = directory.status().mode();
       // The umask does not apply, but a default ACL does.
-      int limit = PosixAcl.read(parent, PosixAcl.DEFAULT).isEmpty() ? 0777 : created | 0700;
+      int limit = FileAccess.acl(parent, PosixAcl.DEFAULT).isEmpty() ? 0777 : created | 0700;
       directory.setMode((created & 07000) | (mode & limit));
       changed.add(directory);
       return new Outcome.Applied(tree.describe(directory, "", directory.status()), Layout.EMPTY);
@@ -464,7 +470,7 @@ final class ChangeBatch {
         file.setMode(
             (status.mode() & retained) | FileAccess.withinMask(file, wanted.mode() & 0777));
       }
-      if (status.isFile() && wanted.mtime() != status.mtime()) {
+      if (status.isFile() && wanted.mtime() != status.mtimeNanos()) {
         file.setMtime(wanted.mtime());
       }
       changed.add(file);

@@ -2,7 +2,10 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skerry.sync.internal.folder.DiskException.Kind;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.DiskException.Kind;
+import io.skerry.disk.Stat;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -32,7 +35,7 @@ final class DiskCopy {
       try (Descriptor original = source.open(name);
           Descriptor copy = target.create(to)) {
         copyContent(original, copy);
-        copy.setMtime(status.mtime());
+        copy.setMtime(status.mtimeNanos());
         copy.setMode((status.mode() & 0777) | 0400);
         copy.sync();
       }

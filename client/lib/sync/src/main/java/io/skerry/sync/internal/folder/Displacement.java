@@ -2,10 +2,13 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.DiskException.Kind;
+import io.skerry.disk.Stat;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.folder.DiskException.Kind;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -71,7 +74,7 @@ record Displacement(
       return status.isLink() ? "link" + Digest.of(batch.readLink(name)) : "other";
     }
     try (Descriptor file = batch.open(name)) {
-      return file.digest().toString();
+      return FileSource.digest(file).toString();
     } catch (DiskException e) {
       if (e.is(Kind.DENIED)) {
         return "unreadable";
@@ -85,7 +88,7 @@ record Displacement(
   /// @param rehash whether to hash a small file even if its size and mtime are as expected
   boolean isEdited(Descriptor batch, String name, boolean rehash) throws IOException {
     Stat status = batch.status(name);
-    boolean looksEqual = status.isFile() && status.size() == size && status.mtime() == mtime;
+    boolean looksEqual = status.isFile() && status.size() == size && status.mtimeNanos() == mtime;
     if (!status.exists()
         || (looksEqual && (!rehash || oldContent.isEmpty() || size > MAX_REHASH_BYTES))) {
       return false;

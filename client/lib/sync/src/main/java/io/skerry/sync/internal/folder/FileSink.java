@@ -2,6 +2,9 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskCall;
+import io.skerry.disk.DiskException;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Chunker;
 import io.skerry.sync.internal.endpoint.Digest;

@@ -1,11 +1,18 @@
 package io.skerry.sync.internal.folder;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.Stat;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Chunker;
+import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Layout;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.util.Optional;
 
 /// One version of a local file. Any write after it was opened changes the file's stamp.
@@ -18,9 +25,28 @@ final class FileSource implements Source {
     this.version = version;
   }
 
+  /// Returns the content digest of a file.
+  static Digest digest(Descriptor file) throws IOException {
+    Chunker chunker = new Chunker();
+    long size = file.size();
+    for (long at = 0; at < size; at += Descriptor.BUFFER_BYTES) {
+      if (at > 0 && Thread.currentThread().isInterrupted()) {
+        throw new InterruptedIOException("interrupted");
+      }
+      chunker.write(file.read(at, (int) Math.min(Descriptor.BUFFER_BYTES, size - at)));
+    }
+    return chunker.finish().fingerprint();
+  }
+
+  private static boolean isVersion(Stat status, Entry expected) {
+    return status.isFile()
+        && Entry.file(status.id(), status.stamp(), status.size(), Attributes.NONE)
+            .sameVersion(expected);
+  }
+
   static FileSource open(Descriptor parent, String name, Entry expected) throws IOException {
     Stat status = parent.status(name);
-    if (!status.isVersion(expected)) {
+    if (!isVersion(status, expected)) {
       throw new StaleEntryException(parent.pathOf(name));
     }
     status.awaitStable();
@@ -76,14 +102,14 @@ final class FileSource implements Source {
 
   @Override
   public void verify() throws IOException {
-    if (!file.status().isVersion(version)) {
+    if (!isVersion(file.status(), version)) {
       throw new StaleEntryException(file.pathOf(""));
     }
   }
 
   /// Like [#verify], and also hashes the file if the opened version has a digest.
   void verifyDigest() throws IOException {
-    if (version.digest() != null && !file.digest().equals(version.digest())) {
+    if (version.digest() != null && !digest(file).equals(version.digest())) {
       throw new StaleEntryException(file.pathOf(""));
     }
     verify();

@@ -4,6 +4,11 @@ import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.Umask;
+import io.skerry.client.spi.PosixAcl;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.Stat;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
@@ -16,7 +21,6 @@ import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,8 +120,7 @@ public final class FolderEndpoint implements Endpoint {
       FolderLock marker = FolderLock.ofMarker(root, tree);
       locks.add(marker);
       Path directory = locator.locate(identity(root, tree.rootStatus(), marker.status()));
-      FolderLock state =
-          FolderLock.take(Descriptor.openRoot(directory, backend, directory.toString()), root);
+      FolderLock state = FolderLock.take(backend.openRoot(directory, directory.toString()), root);
       locks.add(state);
       var originals =
           new ReplacedOriginals(root.toRealPath(), directory, backend, marker.directory());
@@ -144,7 +147,7 @@ public final class FolderEndpoint implements Endpoint {
   }
 
   private static FolderTree openTree(Path root, DiskBackend backend) throws IOException {
-    Descriptor top = Descriptor.openRoot(root, backend);
+    Descriptor top = backend.openRoot(root, "");
     try {
       for (Path above = root.toRealPath().getParent(); above != null; above = above.getParent()) {
         if (Files.isDirectory(above.resolve(STATE_DIRECTORY))) {
@@ -173,7 +176,7 @@ public final class FolderEndpoint implements Endpoint {
       return "missing";
     }
     tree.forgetChecks();
-    try (Descriptor current = Descriptor.openRoot(root, backend)) {
+    try (Descriptor current = backend.openRoot(root, "")) {
       Stat status = current.status();
       if (status.isUnix() && !status.isSameInode(tree.rootStatus())) {
         throw new IOException(root + ": the folder was replaced or its disk was disconnected");
@@ -274,7 +277,7 @@ public final class FolderEndpoint implements Endpoint {
   public boolean isBeingWritten(String path) {
     try (Descriptor parent = tree(path).openParent(path)) {
       Stat status = parent.status(TreePath.name(path));
-      long age = System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(status.ctime());
+      long age = System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(status.ctimeNanos());
       return status.isFile()
           && Math.abs(age) < QUIET_PERIOD.toMillis()
           && parent.hasWriter(TreePath.name(path));
@@ -290,8 +293,9 @@ public final class FolderEndpoint implements Endpoint {
       // A rename sets the directory's mtime too, and a later chmod does not.
       boolean closedLater =
           (file.mode() & 077) == 0
-              && file.ctime() > Math.max(file.mtime(), parent.status().mtime());
-      return file.isFile() && (closedLater || file.ctime() - file.mtime() > MAX_SAVE.toNanos());
+              && file.ctimeNanos() > Math.max(file.mtimeNanos(), parent.status().mtimeNanos());
+      return file.isFile()
+          && (closedLater || file.ctimeNanos() - file.mtimeNanos() > MAX_SAVE.toNanos());
     }
   }
 
@@ -325,7 +329,7 @@ public final class FolderEndpoint implements Endpoint {
   public Optional<Attributes> permissions(String path) throws IOException {
     try (Descriptor parent = tree(path).openDirectory(TreePath.parent(path));
         Descriptor file = parent.open(path.isEmpty() ? "." : TreePath.name(path))) {
-      List<AclEntry> acl = PosixMetadata.beyondMode(PosixAcl.read(file, PosixAcl.ACCESS));
+      List<AclEntry> acl = PosixMetadata.beyondMode(FileAccess.acl(file, PosixAcl.ACCESS));
       if (acl.isEmpty()) {
         return Optional.empty();
       }

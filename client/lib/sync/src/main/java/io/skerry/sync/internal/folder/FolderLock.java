@@ -2,6 +2,8 @@ package io.skerry.sync.internal.folder;
 
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.Stat;
 import io.skerry.sync.FolderBusyException;
 import java.io.IOException;
 import java.nio.file.Path;

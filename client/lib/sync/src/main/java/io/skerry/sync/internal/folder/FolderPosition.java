@@ -2,6 +2,7 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.skerry.disk.Descriptor;
 import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.IOException;
 import java.util.HexFormat;

@@ -2,13 +2,16 @@ package io.skerry.sync.internal.folder;
 
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskCall;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.DiskException.Kind;
+import io.skerry.disk.FileNames;
+import io.skerry.disk.Stat;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.folder.DiskException.Kind;
-import io.skerry.transfer.disk.FileNames;
-import io.skerry.transfer.disk.FileStat;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
@@ -234,7 +237,7 @@ final class FolderTree {
       Stat before = directory.status();
       boolean racy = before.isRacy();
       List<Descriptor.Child> children = directory.children();
-      if (racy || directory.status().ctime() != before.ctime()) {
+      if (racy || directory.status().ctimeNanos() != before.ctimeNanos()) {
         // A read can miss a name that is replaced concurrently, which would look like a deletion.
         children.addAll(directory.children());
       }
@@ -306,13 +309,13 @@ final class FolderTree {
         status.id(),
         status.stamp(),
         status.size(),
-        new Attributes(mode(status), status.mtime(), ""));
+        new Attributes(mode(status), status.mtimeNanos(), ""));
   }
 
   private int mode(Stat status) {
     return features.modes()
         ? status.mode() & 0777
-        : Attributes.NO_MODE | (status.mode() & FileStat.usualMode(status.isDirectory()));
+        : Attributes.NO_MODE | (status.mode() & Stat.usualMode(status.isDirectory()));
   }
 
   /// Runs a change to directories. If it is denied, repeats it while their owner may write them.

@@ -2,14 +2,19 @@ package io.skerry.sync.internal.folder;
 
 import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.DiskException.Kind;
+import io.skerry.disk.EventQueue;
+import io.skerry.disk.EventQueue.Change;
+import io.skerry.disk.Stat;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Predecessor;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.folder.DiskException.Kind;
-import io.skerry.sync.internal.folder.EventQueue.Change;
 import io.skerry.transfer.local.LocalStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -253,12 +258,15 @@ final class FolderWatcher implements AutoCloseable {
       }
     }
 
-    /// A recursive watch of a home directory also reports each write of the sync itself.
+    /// A recursive watch of a home directory also reports each write of the sync itself. Only the
+    /// portable backend has such watches, and locations that lie below one another.
     private boolean isInState(String path) {
-      return state.orElse(null) instanceof PortableDescriptor own
-          && tree.root() instanceof PortableDescriptor root
-          && own.location().startsWith(root.location())
-          && TreePath.isWithin(path, LocalStore.textOf(root.location().relativize(own.location())));
+      Path root = tree.root().location();
+      return state
+          .map(Descriptor::location)
+          .filter(own -> own.startsWith(root))
+          .filter(own -> TreePath.isWithin(path, LocalStore.textOf(root.relativize(own))))
+          .isPresent();
     }
 
     private void changed(String path, Change change) {

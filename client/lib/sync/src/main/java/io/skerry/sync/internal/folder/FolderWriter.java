@@ -1,10 +1,13 @@
 package io.skerry.sync.internal.folder;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.DiskException.Kind;
+import io.skerry.disk.FlushSet;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.folder.DiskException.Kind;
 import java.io.IOException;
 import java.util.function.Consumer;
 

@@ -2,11 +2,15 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskCall;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.DiskException.Kind;
+import io.skerry.disk.FlushSet;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.folder.DiskException.Kind;
 import io.skerry.sync.internal.plan.ConflictName;
 import java.io.IOException;
 import java.time.Duration;

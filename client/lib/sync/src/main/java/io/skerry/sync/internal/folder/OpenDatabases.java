@@ -2,6 +2,8 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.Stat;
 import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.IOException;
 import java.util.Collection;

@@ -2,6 +2,8 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.Stat;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.EntryException;
 import java.io.IOException;
@@ -58,7 +60,7 @@ final class PartialFiles {
       for (String name : directory.names()) {
         String data = name.replace(LOG, "");
         if (!active.contains(data)
-            && (!wanted.contains(data) || directory.status(name).mtime() < oldest)) {
+            && (!wanted.contains(data) || directory.status(name).mtimeNanos() < oldest)) {
           directory.remove(name);
         }
       }

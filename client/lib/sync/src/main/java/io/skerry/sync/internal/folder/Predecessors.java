@@ -1,8 +1,9 @@
 package io.skerry.sync.internal.folder;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.EventQueue.Change;
 import io.skerry.sync.internal.endpoint.Predecessor;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.folder.EventQueue.Change;
 import io.skerry.sync.internal.plan.Modes;
 import java.io.IOException;
 import java.util.HashMap;

@@ -2,7 +2,10 @@ package io.skerry.sync.internal.folder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skerry.transfer.disk.DiskBackend;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
+import io.skerry.disk.DiskException;
+import io.skerry.disk.Stat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -182,7 +185,7 @@ public final class ReplacedOriginals {
 
   private Descriptor openParent(Path directory) throws IOException {
     Path parent = directory.resolveSibling(".");
-    return Descriptor.openRoot(parent, backend, parent.normalize().toString());
+    return backend.openRoot(parent, parent.normalize().toString());
   }
 
   private static String nameOf(Path directory) {

@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.spi.PosixAcl;
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.FolderBusyException;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Chunker;
@@ -22,8 +25,6 @@ import io.skerry.sync.internal.endpoint.Sink;
 import io.skerry.sync.internal.endpoint.Source;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.transfer.disk.DiskBackend;
-import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -129,20 +130,6 @@ class FolderEndpointTest {
     assertEquals(Entry.Type.UNKNOWN, folder.endpoint.stat("n/below").type());
   }
 
-  /// A child process has a duplicate of every descriptor until it has started.
-  @Test
-  void closingReleasesALockDespiteADuplicate() throws Exception {
-    try (LinuxDescriptor root = LinuxDescriptor.openRoot(temp, "");
-        Descriptor other = root.openOrCreate("lock")) {
-      LinuxDescriptor holder = (LinuxDescriptor) root.openOrCreate("lock");
-      assertTrue(holder.tryLock());
-      try (LinuxDescriptor duplicate = holder.duplicate()) {
-        holder.close();
-        assertTrue(other.tryLock(), duplicate.path());
-      }
-    }
-  }
-
   @Test
   void unsafeFoldersAreRefused() throws Exception {
     for (DiskBackend other : List.of(backend(), DiskBackend.LINUX)) {
@@ -152,7 +139,7 @@ class FolderEndpointTest {
     folder.shell("mkdir ../b ../victim; ln -s ../victim ../b/.skerry-sync");
     assertThrows(IOException.class, () -> new TestFolder(temp.resolve("b"), backend()));
     assertEquals("", folder.shell("ls -A ../victim"));
-    if (Libc.geteuid() == 0) {
+    if (backend().userId(temp) == 0) {
       folder.shell("mkdir -p ../c ../d/.skerry-sync; chown 65534 ../c ../d/.skerry-sync");
       assertThrows(IOException.class, () -> new TestFolder(temp.resolve("c"), backend()));
       assertThrows(IOException.class, () -> new TestFolder(temp.resolve("d"), backend()));
@@ -364,7 +351,7 @@ class FolderEndpointTest {
         printf torn > $b/5
         """);
     try (Descriptor batch =
-        Descriptor.openRoot(folder.endpoint.stateDirectory().resolve("staging/batch"), backend())) {
+        backend().openRoot(folder.endpoint.stateDirectory().resolve("staging/batch"), "")) {
       Displacement.writeIndex(batch, intents);
     }
     folder.reopen();
@@ -400,7 +387,7 @@ class FolderEndpointTest {
 
   @Test
   void groupAndExtendedAttributesAreKept() throws Exception {
-    String group = Libc.geteuid() == 0 ? "4321" : folder.shell("id -G | sed 's/.* //'");
+    String group = backend().userId(temp) == 0 ? "4321" : folder.shell("id -G | sed 's/.* //'");
     folder.shell("mkdir d; chgrp " + group + " d; chmod g+s d");
     folder.apply("d/f", content("1"));
     Files.setAttribute(folder.root.resolve("d/f"), "user:tag", new byte[] {7});
@@ -419,19 +406,13 @@ class FolderEndpointTest {
             .parseHex(
                 "0200000001000600ffffffff020004000700000004000000ffffffff"
                     + "10000400ffffffff20000000ffffffff");
-    byte[] root = Libc.cString(folder.root.toString());
-    byte[] name = Libc.cString("system.posix_acl_default");
-    assertEquals(0, Libc.lsetxattr(root, name, acl, acl.length, 0));
-    folder.apply("f", content("1"));
-    assertEquals(0, Libc.lremovexattr(root, name));
-    folder.apply("f", content("2"));
-    byte[] actual = new byte[acl.length];
-    Libc.lgetxattr(
-        Libc.cString(folder.root + "/f"),
-        Libc.cString("system.posix_acl_access"),
-        actual,
-        actual.length);
-    assertArrayEquals(acl, actual);
+    try (Descriptor root = DiskBackend.LINUX.openRoot(folder.root, "")) {
+      root.setXattr("", PosixAcl.DEFAULT.getBytes(UTF_8), acl);
+      folder.apply("f", content("1"));
+      root.removeXattr("", PosixAcl.DEFAULT.getBytes(UTF_8));
+      folder.apply("f", content("2"));
+      assertArrayEquals(acl, root.xattr("f", PosixAcl.ACCESS.getBytes(UTF_8)).orElseThrow());
+    }
   }
 
   @Test

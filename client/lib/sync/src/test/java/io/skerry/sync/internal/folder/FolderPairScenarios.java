@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;
 import io.skerry.sync.SyncListener;
@@ -13,7 +14,6 @@ import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.engine.pair.SyncOptions;
 import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.internal.state.SyncState;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.MassDeletion;
 import io.skerry.sync.Problem;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.engine.pair.SyncOptions;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumingThat;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.Scan;
 import io.skerry.sync.internal.endpoint.Chunker;
 import io.skerry.sync.internal.endpoint.Digest;
@@ -73,8 +75,8 @@ class LargeFileTest {
 
   private void assertRead(long since, long limit) throws IOException {
     long read = bytesRead() - since;
-    try (LinuxDescriptor root = LinuxDescriptor.openRoot(temp, "")) {
-      assumingThat(root.recordsEveryWrite(), () -> assertTrue(read < limit, read + " bytes"));
+    try (Descriptor root = DiskBackend.LINUX.openRoot(temp, "")) {
+      assumingThat(root.hasConclusiveStamp(), () -> assertTrue(read < limit, read + " bytes"));
     }
   }
 
@@ -137,7 +139,7 @@ class LargeFileTest {
   @ValueSource(ints = {MIB, 9 * MIB})
   void editDuringTheCopyLeavesNothingToResume(int length) throws IOException {
     try (FileSink sink = (FileSink) replacement();
-        Descriptor root = LinuxDescriptor.openRoot(folder.root, "");
+        Descriptor root = DiskBackend.LINUX.openRoot(folder.root, "");
         FileSource source = FileSource.open(root, "f", basis)) {
       sink.write(OLD, 0, 3);
       edit();

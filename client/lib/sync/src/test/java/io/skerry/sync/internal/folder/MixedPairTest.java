@@ -2,8 +2,8 @@ package io.skerry.sync.internal.folder;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.SyncReport;
-import io.skerry.transfer.disk.DiskBackend;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

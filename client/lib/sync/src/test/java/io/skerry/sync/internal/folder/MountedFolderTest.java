@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.Scan;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
@@ -22,7 +23,6 @@ import io.skerry.transfer.PathFilter;
 import io.skerry.transfer.Transfer;
 import io.skerry.transfer.TransferListener;
 import io.skerry.transfer.TransferSettings;
-import io.skerry.transfer.disk.DiskBackend;
 import io.skerry.transfer.local.LocalStore;
 import io.skerry.transfer.store.Location;
 import java.io.IOException;

@@ -6,10 +6,11 @@ import static io.skerry.sync.internal.folder.TestFolder.content;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.skerry.disk.Descriptor;
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.Operation;
 import io.skerry.sync.internal.endpoint.Sink;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -158,7 +159,7 @@ class OtherDiskTest {
     try (TestFolder folder = open(backend)) {
       Displacement intent = Displacement.of(0, "f", folder.write("f", "old"), Entry.ABSENT);
       folder.shell("mkdir -p $state/staging/batch; mv f $state/staging/batch/removed-0-f");
-      try (Descriptor batch = Descriptor.openRoot(other.resolve("staging/batch"), backend)) {
+      try (Descriptor batch = backend.openRoot(other.resolve("staging/batch"), "")) {
         Displacement.writeIndex(batch, List.of(intent));
       }
       folder.reopen();

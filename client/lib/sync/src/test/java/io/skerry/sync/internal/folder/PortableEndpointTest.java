@@ -4,11 +4,11 @@ import static io.skerry.sync.internal.folder.TestFolder.content;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.EntryException;
 import io.skerry.sync.internal.endpoint.Operation;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.skerry.sync.internal.folder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;
 import io.skerry.sync.internal.plan.RepositoryLayout;
 import io.skerry.sync.internal.state.SyncState;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

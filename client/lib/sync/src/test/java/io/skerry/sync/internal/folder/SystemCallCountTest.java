@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.skerry.disk.DiskCall;
 import io.skerry.sync.Scan;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;

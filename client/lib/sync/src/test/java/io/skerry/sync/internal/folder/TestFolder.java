@@ -3,8 +3,10 @@ package io.skerry.sync.internal.folder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.sun.jna.NativeLibrary;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.disk.DiskBackend;
+import io.skerry.disk.DiskCall;
+import io.skerry.disk.Stat;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Chunker;
@@ -16,9 +18,11 @@ import io.skerry.sync.internal.engine.SyncPair;
 import io.skerry.sync.internal.engine.pair.SyncOptions;
 import io.skerry.sync.internal.plan.ConflictName;
 import io.skerry.sync.internal.state.SyncState;
-import io.skerry.transfer.disk.DiskBackend;
-import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -152,17 +156,31 @@ public final class TestFolder implements AutoCloseable {
 
   /// Runs an action with permission checks, even if the tests run as root.
   void unprivileged(DiskCall.Action action) throws Exception {
-    if (Libc.geteuid() != 0) {
+    if (backend.userId(root) != 0) {
       action.run();
       return;
     }
     shell("chown -R 65534 . \"$state\"; chmod a+x ..");
-    var setfsuid = NativeLibrary.getProcess().getFunction("setfsuid");
-    setfsuid.invokeInt(new Object[] {65534});
+    setFileSystemUser(65534);
     try {
       action.run();
     } finally {
-      setfsuid.invokeInt(new Object[] {0});
+      setFileSystemUser(0);
+    }
+  }
+
+  /// Affects only this thread.
+  @SuppressWarnings("restricted")
+  private static void setFileSystemUser(int uid) {
+    Linker linker = Linker.nativeLinker();
+    MethodHandle setfsuid =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("setfsuid"),
+            FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT));
+    try {
+      setfsuid.invokeExact(uid);
+    } catch (Throwable e) {
+      throw new AssertionError(e);
     }
   }
 

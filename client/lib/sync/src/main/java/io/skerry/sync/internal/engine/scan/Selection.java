@@ -2,6 +2,7 @@ package io.skerry.sync.internal.engine.scan;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.disk.FileNames;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.endpoint.Endpoint;
@@ -13,7 +14,6 @@ import io.skerry.sync.internal.engine.pair.PairContext;
 import io.skerry.sync.internal.engine.pair.SyncOptions;
 import io.skerry.sync.internal.engine.scan.IgnoreRules.Verdict;
 import io.skerry.sync.internal.plan.ConflictName;
-import io.skerry.transfer.disk.FileNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.skerry.sync.internal.engine.pair;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.skerry.disk.DiskBackend;
 import io.skerry.sync.internal.folder.FolderEndpoint;
-import io.skerry.transfer.disk.DiskBackend;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
