@@ -132,7 +132,7 @@
     <version.javassist>3.33.0-GA</version.javassist>
     <version.jctools>4.0.7</version.jctools>
     <version.jetty>12.1.16</version.jetty>
-    <version.jgit>7.8.1.202611041320-r</version.jgit>
+    <version.jgit>8.0.0.202612020050-r</version.jgit>
     <version.jimfs>1.3.2</version.jimfs>
     <version.jraft>1.4.1</version.jraft>
     <version.jspecify>1.0.1</version.jspecify>
