@@ -55,14 +55,14 @@ public record DeletedEntries(FileSystem files) {
     List<TrashedFile> batch = olderThan(folder, Long.MAX_VALUE).limit(PURGE_BATCH).toList();
     while (!batch.isEmpty()) {
       deleted += purge(batch);
-      batch = olderThan(folder, batch.get(batch.size() - 1).id()).limit(PURGE_BATCH).toList();
+      batch = olderThan(folder, batch.getLast().id()).limit(PURGE_BATCH).toList();
     }
     return deleted;
   }
 
   /// Also deletes the entries' versions, which would otherwise take their place in the listing.
   public long purge(List<TrashedFile> entries) throws SkerryException {
-    long deleted = files.trash().purge(entries.get(0).namespace(), entries);
+    long deleted = files.trash().purge(entries.getFirst().namespace(), entries);
     for (TrashedFile entry : deleted == entries.size() ? entries : List.<TrashedFile>of()) {
       try {
         if (entry.parentExists()) {
@@ -83,7 +83,7 @@ public record DeletedEntries(FileSystem files) {
       throw SkerryException.of(
           ErrorCode.ALREADY_EXISTS, path, "the name is in use again, so its versions are kept");
     }
-    long unused = files.versions().purge(path);
+    long _ = files.versions().purge(path);
   }
 
   public TrashedFile find(String namespace, long number) throws SkerryException {

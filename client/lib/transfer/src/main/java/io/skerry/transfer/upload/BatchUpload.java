@@ -65,8 +65,8 @@ public final class BatchUpload {
     Iterator<CreateOutcome> results = files.createAll(List.copyOf(created.values())).iterator();
     for (int i : created.keySet()) {
       outcomes[i] =
-          results.next() instanceof CreateOutcome.Failed failed
-              ? notCreated(entries.get(i), failed.failure())
+          results.next() instanceof CreateOutcome.Failed(SkerryException failure)
+              ? notCreated(entries.get(i), failure)
               : Outcome.CREATED;
     }
     parallel.forEach(

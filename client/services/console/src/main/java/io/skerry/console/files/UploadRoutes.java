@@ -73,7 +73,7 @@ final class UploadRoutes {
   }
 
   /// Stores the body at `offset` of a file that has `size` bytes; by default it is the whole file.
-
+  ///
   /// @return the status of the file if it is complete, and otherwise its [Progress]
   private Record upload(Call call, InputStream body) throws IOException {
     ClusterPath path = ClusterPath.of(call);

@@ -97,13 +97,15 @@ public final class FormReader {
       byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, limit - bytesRead)];
       int count = in.read(buffer);
       if (count < 0) {
-        throw malformed("The form ends before its last boundary.");
+        parser.parse(Content.Chunk.EOF);
+        events.add(End.MALFORMED);
+      } else {
+        bytesRead += count;
+        parser.parse(Content.Chunk.from(ByteBuffer.wrap(buffer, 0, count), false));
       }
-      bytesRead += count;
-      parser.parse(Content.Chunk.from(ByteBuffer.wrap(buffer, 0, count), false));
     }
     if (events.element() == End.MALFORMED) {
-      throw malformed("The body is not valid multipart/form-data.");
+      throw malformed("The body is not a complete multipart/form-data form.");
     }
     return events.remove();
   }

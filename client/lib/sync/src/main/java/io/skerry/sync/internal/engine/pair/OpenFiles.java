@@ -43,7 +43,7 @@ public final class OpenFiles {
   private boolean mustWait(String path) {
     long now = nanoTime.getAsLong();
     return local.isBeingWritten(path)
-        && now - since.computeIfAbsent(path, unused -> now) < MAX_DELAY.toNanos();
+        && now - since.computeIfAbsent(path, _ -> now) < MAX_DELAY.toNanos();
   }
 
   /// Forgets all files but the given ones, which are not synchronized yet, and returns the rest.

@@ -152,7 +152,7 @@ public final class IgnoreRules {
               : level(TreePath.parent(directory));
       level =
           levels.computeIfAbsent(
-              directory, unused -> parent.failure() == null ? load(directory, parent) : parent);
+              directory, _ -> parent.failure() == null ? load(directory, parent) : parent);
     }
     return level;
   }

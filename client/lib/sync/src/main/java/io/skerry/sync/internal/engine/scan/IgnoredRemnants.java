@@ -171,7 +171,7 @@ public final class IgnoredRemnants {
       if (step.kind() == Step.Kind.DELETE && !(kept.isEmpty() && disposable.isEmpty())) {
         for (Operation deletion : disposable.getOrDefault(step.path(), List.of())) {
           int depth = deletion.path().split("/", -1).length;
-          byDepth.computeIfAbsent(depth, unused -> new ArrayList<>()).add(deletion);
+          byDepth.computeIfAbsent(depth, _ -> new ArrayList<>()).add(deletion);
         }
         announce(step, announced);
       }

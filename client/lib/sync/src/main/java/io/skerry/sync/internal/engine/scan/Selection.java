@@ -211,7 +211,7 @@ public final class Selection {
   /// Keeps an ignore file that cannot be read from reaching, and stopping, the other devices.
   void requireValidIfRules(String path) throws IOException {
     if (isIgnoreFile(pair.options(), path)) {
-      var unused = readText(path, Map.of());
+      var _ = readText(path, Map.of());
     }
   }
 
