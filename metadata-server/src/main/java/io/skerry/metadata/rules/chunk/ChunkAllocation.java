@@ -170,9 +170,7 @@ public final class ChunkAllocation {
                 ? ""
                 : " outside the asynchronous sites (set async-sites=none to write there)")
             + (StoragePressure.isShort(state.clusterMap(), policy, 0)
-                ? "; "
-                    + ProtectedHistory.ADVICE
-                    + ", and for snapshots skerry health"
+                ? "; " + ProtectedHistory.ADVICE + ", and for snapshots skerry health"
                 : "; see skerry health"));
   }
 
