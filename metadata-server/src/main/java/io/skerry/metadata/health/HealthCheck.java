@@ -135,14 +135,12 @@ public final class HealthCheck {
     problems.addAll(tiering.problems());
     RelocationReport relocations = new RelocationReport(snapshot, groups);
     Stream<HealthNotice> policies = addPolicyProblems(snapshot, relocations, problems);
-    boolean writable =
-        placement.addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
-    long missingReplicas =
-        new MissingReplicaReport(groups, snapshot, clock.millis()).addProblem(repair, problems);
+    boolean placed = placement.addPlacementProblems(snapshot, storage, problems);
+    long missingReplicas = addMissingReplicas(repair, problems);
     SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, mirrors));
     List<MovementTracker.Work> work = repair.work();
     return new Report(
-        status(writable && !isBlocked(repair, tiering), problems),
+        status(placed && allHaveLeaders && !isBlocked(repair, tiering), problems),
         problems,
         missingReplicas,
         inconsistent,
@@ -169,6 +167,11 @@ public final class HealthCheck {
     List<MassRewrite> rewritten = rewrites.alerts();
     rewritten.forEach(it -> problems.add(it.anonymousProblem()));
     return rewritten;
+  }
+
+  private long addMissingReplicas(RepairReport repair, List<HealthProblem> problems) {
+    return new MissingReplicaReport(groups, rootCache.current(), clock.millis())
+        .addProblem(repair, problems);
   }
 
   private PauseReport addPauses(List<HealthProblem> problems) {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.leader.MetadataScrubber;
@@ -21,8 +22,10 @@ record ClusterState(
     AntiEntropyGroups antiEntropy,
     MetadataScrubber scrubber) {
 
-  static ClusterState of(
-      MetadataConfig config, InstantSource clock, Replicas.Started started, Components components) {
+  static ClusterState start(
+      MetadataConfig config, InstantSource clock, Replicas replicas, Components components)
+      throws StartRefusedException {
+    Replicas.Started started = replicas.start(clock, components::register);
     LocalGroups groups = started.groups();
     RootGroupCache rootCache = started.rootCache();
     Peers peers = new Peers(configuredPeers(config), rootCache);

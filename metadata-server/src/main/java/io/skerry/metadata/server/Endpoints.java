@@ -41,6 +41,8 @@ import io.skerry.transport.security.MutualTls;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -92,8 +94,11 @@ final class Endpoints {
     return sizes;
   }
 
-  FairExecutor readers() {
-    return readers;
+  /// Returns the executor for calls that block.
+  ExecutorService startThreads() {
+    ExecutorService handlers = components.register(Executors.newVirtualThreadPerTaskExecutor());
+    components.register(readers);
+    return handlers;
   }
 
   RpcMetrics rpcMetrics() {

@@ -15,7 +15,6 @@ import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.health.HealthCheck;
-import io.skerry.metadata.leader.BackgroundTasks;
 import io.skerry.metadata.leader.StepDownOnShutdown;
 import io.skerry.metadata.membership.LeaderEligibility;
 import io.skerry.metadata.membership.PeerHeartbeatSender;
@@ -53,7 +52,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /// Assembles a metadata server: a replica of every metadata group, the two gRPC ports, the status
@@ -120,27 +118,20 @@ public final class MetadataServer implements AutoCloseable {
   }
 
   private void open(Consumer<Throwable> fatal) throws StartRefusedException {
-    var identity = new PeerIdentity(config.cluster(), Role.METADATA, config.node());
-    MutualTls tls = ServerCredentials.load(config.tls(), identity, clock.instant());
+    MutualTls tls = loadCredentials();
     KeyRing keys = new KeyRing(masterKeys());
     Optional<BootstrapMaterial> material = BootstrapFile.read(config, keys);
     StatusPort status = reservePortsAndData();
     DiskSpaceThresholds disk = DiskSpaceThresholds.of(config);
     Consumer<Throwable> onFatal = failure -> fatal.accept(disk.diagnose(failure));
     throwIfPresent(disk.checkExhausted());
-    ExecutorService handlers = components.register(Executors.newVirtualThreadPerTaskExecutor());
-    components.register(endpoints.readers());
+    ExecutorService handlers = endpoints.startThreads();
     RaftTransport transport = raftTransport(tls);
-
     Ports ports = components.register(new Ports(tls, handlers, sizes.eventLoops()));
     DeferredServices services = endpoints.startMainPort(ports, transport);
     transport.connect(otherInitialPeers());
-    ClusterState state =
-        ClusterState.of(
-            config,
-            clock,
-            new Replicas(config, transport, disk, onFatal).start(clock, components::register),
-            components);
+    var replicas = new Replicas(config, transport, disk, onFatal);
+    var state = ClusterState.start(config, clock, replicas, components);
     LocalGroups groups = state.groups();
     KeyCheck.refuseWrongMasterKey(state.rootCache(), material, keys);
 
@@ -148,8 +139,7 @@ public final class MetadataServer implements AutoCloseable {
     ImportedNamespaces imports = new ImportedNamespaces();
     var leases = SessionLeases.of(groups, config.sessionLease(), config.sessionGrace());
     var starter = new ServerTasks(config, clock, state, keys, stores, components);
-    BackgroundTasks tasks =
-        starter.startBackgroundTasks(leases, material, sizes.backgroundThreads());
+    var tasks = starter.startBackgroundTasks(leases, material, sizes.backgroundThreads());
     tasks.watchRestore(restoreFinalized);
     tasks.startCertificateChecks(rows -> endpoints.sweepCertificates(rows, state.peers(), tls));
     PerGroup<VoterReconciler> reconcilers = tasks.startVoters(config.advertise().toString());
@@ -170,13 +160,17 @@ public final class MetadataServer implements AutoCloseable {
     var shared = new HandlerDependencies(resolver, calls, mutations, keys, issuer, inline, stores);
     var clusterView = clusterView(state, transport, servers, health, imports);
     var factory = new Services(config, state, shared, clusterView, endpoints, components);
-    var local = factory.all(backups, provider);
-    components.register(services).open(factory.withPeerHandlers(local, transport, auditLog));
+    components.register(services).open(factory.all(backups, provider, transport, auditLog));
     endpoints.startJoinPort(ports, shared, servers);
     new WriteDelegationMetrics(groups, leases).bind(serverMetrics);
     var metrics = new Metrics(serverMetrics, groups, state.antiEntropy(), issuer, reconcilers);
     components.register(status.publish(statusPages(state, health, metrics, tls)));
     components.register(new StepDownOnShutdown(groups, self.address()));
+  }
+
+  private MutualTls loadCredentials() throws StartRefusedException {
+    var identity = new PeerIdentity(config.cluster(), Role.METADATA, config.node());
+    return ServerCredentials.load(config.tls(), identity, clock.instant());
   }
 
   private ClusterHandlers.ClusterStatus clusterView(

@@ -54,7 +54,16 @@ record Services(
     Endpoints endpoints,
     Components components) {
 
-  List<ServerServiceDefinition> all(ServerTasks.Backups backups, ProviderAccess provider) {
+  List<ServerServiceDefinition> all(
+      ServerTasks.Backups backups,
+      ProviderAccess provider,
+      RaftTransport transport,
+      AuditLog auditLog) {
+    return withPeerHandlers(localHandlers(backups, provider), transport, auditLog);
+  }
+
+  private List<ServerServiceDefinition> localHandlers(
+      ServerTasks.Backups backups, ProviderAccess provider) {
 
     return List.of(
         new NamespaceHandlers(shared).bindService(),
@@ -97,7 +106,7 @@ record Services(
   }
 
   /// Adds the services that involve the other metadata servers, and starts reporting activity.
-  List<ServerServiceDefinition> withPeerHandlers(
+  private List<ServerServiceDefinition> withPeerHandlers(
       List<ServerServiceDefinition> others, RaftTransport transport, AuditLog auditLog) {
     Function<String, Channel> channels = address -> transport.peer(config.dialAddress(address));
     var audit = new AuditHandlers(shared.resolver(), auditLog, channels);

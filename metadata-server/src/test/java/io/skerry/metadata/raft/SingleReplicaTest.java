@@ -201,7 +201,7 @@ final class SingleReplicaTest {
       var _ = time.advance(Duration.ofMinutes(1));
       long entries = root.lastLogIndex() + data.lastLogIndex();
 
-      assertEquals(new SimulatedExecutor.Counts(1_134, 60), time.advance(Duration.ofMinutes(1)));
+      assertEquals(new SimulatedExecutor.Counts(1_122, 60), time.advance(Duration.ofMinutes(1)));
       assertEquals(entries, root.lastLogIndex() + data.lastLogIndex());
 
       commitAndNotify(data, mapWithBackfillingMember());

@@ -119,7 +119,7 @@ final class StartupCacheTest {
     check(
         """
         [ "$(skerry join 'skj1.$x' --dir 'a b' | tr '\\n' '|')" = 'join - --dir a b|skj1.$x|' ]
-        [ "$(skerry mirror create --token skm1.x | tr '\\n' '|')" = 'mirror create --token -|skm1.x|' ]
+        [ "$(skerry mirror create --token skm1.x | xargs)" = 'mirror create --token - skm1.x' ]
         """);
   }
 

@@ -4,7 +4,6 @@ import io.skerry.client.admin.AuditPage;
 import io.skerry.client.admin.AuditQuery;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.Clients;
-import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.Credentials;
 import io.skerry.client.admin.FsckFinding;
@@ -32,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Implements [ClusterAdmin] with requests to the leader of the root group.
+/// Implements `ClusterAdmin` with requests to the leader of the root group.
 public final class AdminCalls implements NamespaceAdminCalls, AccountAdminCalls, NodeAdminCalls {
 
   private final BackupCalls backups;

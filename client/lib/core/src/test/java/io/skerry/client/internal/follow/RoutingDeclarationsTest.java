@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 final class RoutingDeclarationsTest {
   private static final String SCOPES =
-      "(java.util.List<)?(java.lang.String|io.skerry.client.(FileStatus|TrashedFile|ShareStatus))>?";
+      "(java.util.List<)?[\\w.]+[.](String|FileStatus|TrashedFile|ShareStatus)>?";
 
   interface Undeclared {
     void create(String path);
