@@ -95,10 +95,7 @@
     <seed>20260101</seed>
 
     <!-- Static checks are off unless the profile lint is active. -->
-    <compiler.checks>-XDnone</compiler.checks>
     <checkstyle.skip>true</checkstyle.skip>
-    <!-- In most modules, a forked compiler exits before the optimizing JIT pays off. -->
-    <compiler.jit>1</compiler.jit>
 
     <version.accp>2.5.0</version.accp>
     <version.archunit>1.5.1</version.archunit>
@@ -1087,13 +1084,7 @@
               <skip>${format.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <arguments>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                <argument>--sun-misc-unsafe-memory-access=allow</argument>
+                <argument>@${maven.multiModuleProjectDirectory}/.mvn/javac-access.args</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-cp</argument>
                 <argument>${project.build.directory}/tools/google-java-format-${version.google-java-format}-all-deps.jar</argument>
@@ -1206,29 +1197,6 @@
             <!-- protoc generates fall-through cases. Error Prone reports those in the sources. -->
             <arg>-Xlint:all,-classfile,-fallthrough,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
-            <arg>-J-XX:VMOptionsFile=${jvm.options.file}</arg>
-            <arg>-J-XX:TieredStopAtLevel=${compiler.jit}</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-Xms512m</arg>
-            <arg>-J-Xmn256m</arg>
-            <!-- Verifying the classes of Error Prone takes a seventh of the time. -->
-            <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
-            <arg>-J-XX:-BytecodeVerificationRemote</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>${compiler.checks}</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -1323,28 +1291,26 @@
       <properties>
         <checkstyle.skip>false</checkstyle.skip>
         <format.skip>false</format.skip>
-        <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:UnusedTypeParameter:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.skerry</compiler.checks>
       </properties>
+      <modules>
+        <module>.mvn/lint</module>
+      </modules>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>true</fork>
-              <executable>${java.home}/bin/javac</executable>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${version.error-prone}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${version.nullaway}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint-class-path</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/lint.classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

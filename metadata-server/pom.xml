@@ -17,7 +17,6 @@
   <description>Manages namespaces, placement, membership and keys, replicated with Raft.</description>
 
   <properties>
-    <compiler.jit>4</compiler.jit>
     <class-path.phase>package</class-path.phase>
     <!-- Avoid full GCs: Raft tests share the JVM with simulations, and a full GC exceeds the election timeout. -->
     <test.heap>-Xms2g -Xmx2g -Xmn256m -XX:MetaspaceSize=256m</test.heap>

@@ -17,7 +17,6 @@
   <description>The wire contract: protobuf messages, gRPC services and shared value types. No I/O.</description>
 
   <properties>
-    <compiler.jit>4</compiler.jit>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
 
