@@ -104,7 +104,7 @@ class StandaloneTest {
               assertEquals(0, report.missingReplicas());
             });
       }
-      cli().succeed("ls", "/data"); // discovers the new metadata servers
+      cli().succeed("mkdir", "/data/new"); // opening a session discovers the new metadata servers
     }
     try (Skerry admin = connect()) {
       for (int i = 0; i < FILES; i++) {

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Persists leader hints as lines of `address scope`, plus `=version address,address` for the
-/// server list. I/O errors are ignored, because a lost or corrupt file costs only a round trip.
+/// server list. Several clients share the file, so each write keeps what the others have saved. I/O
+/// errors are ignored, because the configured servers remain.
 public final class LeaderHintFile implements LeaderHints {
   private static final int MAX_SCOPES = 64;
 
@@ -25,6 +26,10 @@ public final class LeaderHintFile implements LeaderHints {
   /// Loads the hints in a file, if it exists. The result is thread-safe.
   public LeaderHintFile(Path path) {
     this.path = path;
+    read();
+  }
+
+  private void read() {
     try {
       for (String line : Files.readAllLines(path)) {
         int space = line.indexOf(' ');
@@ -35,7 +40,7 @@ public final class LeaderHintFile implements LeaderHints {
         }
       }
     } catch (IOException | UncheckedIOException e) {
-      leaders.clear();
+      // Nothing has been saved yet.
     }
   }
 
@@ -49,6 +54,7 @@ public final class LeaderHintFile implements LeaderHints {
     if (address.equals(leaders.get(scope)) || leaders.size() >= MAX_SCOPES) {
       return;
     }
+    read();
     leaders.put(scope, address);
     write();
   }
@@ -71,6 +77,7 @@ public final class LeaderHintFile implements LeaderHints {
 
   @Override
   public synchronized void saveServers(Servers known) {
+    read();
     servers = known;
     write();
   }

@@ -28,6 +28,16 @@ class LeaderHintFileTest {
   }
 
   @Test
+  void anOlderClientKeepsTheServersThatAnotherHasDiscovered() {
+    Path file = directory.resolve("hints");
+    LeaderHintFile older = new LeaderHintFile(file);
+    var grown = new LeaderHints.Servers(3, List.of("h:1", "h:2", "h:3"));
+    new LeaderHintFile(file).saveServers(grown);
+    older.saveLeader("demo", "h:1");
+    assertEquals(grown, new LeaderHintFile(file).servers());
+  }
+
+  @Test
   void skipsMalformedLines() throws IOException {
     Path file = directory.resolve("hints");
     Files.writeString(file, "=x h:1\n= \n=\nnonsense\nh:1 demo\n");
