@@ -151,6 +151,7 @@
     <version.preact>10.28.0</version.preact>
     <version.progressbar>0.10.2</version.progressbar>
     <version.protobuf>4.37.1</version.protobuf>
+    <version.record-builder>53</version.record-builder>
     <version.rocksdb>11.14.0</version.rocksdb>
     <version.selenium>4.55.0</version.selenium>
     <version.slf4j>2.0.20</version.slf4j>
@@ -512,6 +513,11 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${version.nimbus-jose}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.soabase.record-builder</groupId>
+        <artifactId>record-builder-core</artifactId>
+        <version>${version.record-builder}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

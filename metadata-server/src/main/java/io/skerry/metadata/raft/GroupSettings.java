@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 /// @param minFreeBytes free space below which the disk counts as full
 /// @param fatal called once, on a dedicated thread, when the replica can no longer apply entries;
 ///   should terminate the process
+@RecordBuilder
 public record GroupSettings(
     int group,
     String cluster,
@@ -24,7 +26,8 @@ public record GroupSettings(
     int electionTimeoutMillis,
     int openFileLeaseMillis,
     long minFreeBytes,
-    Consumer<Throwable> fatal) {
+    Consumer<Throwable> fatal)
+    implements GroupSettingsBuilder.With {
 
   private static final int OPEN_FILE_LEASE_MILLIS = 60_000;
   private static final long MIN_FREE_BYTES = 512L << 20;
@@ -68,31 +71,11 @@ public record GroupSettings(
 
   /// Returns a copy with a different disk reserve.
   public GroupSettings withReserve(long freeBytes) {
-    return new GroupSettings(
-        group,
-        cluster,
-        incarnation,
-        directory,
-        self,
-        voters,
-        electionTimeoutMillis,
-        openFileLeaseMillis,
-        freeBytes,
-        fatal);
+    return withMinFreeBytes(freeBytes);
   }
 
   /// Returns a copy with a different open-file lease duration.
   public GroupSettings withOpenFileLease(int millis) {
-    return new GroupSettings(
-        group,
-        cluster,
-        incarnation,
-        directory,
-        self,
-        voters,
-        electionTimeoutMillis,
-        millis,
-        minFreeBytes,
-        fatal);
+    return withOpenFileLeaseMillis(millis);
   }
 }

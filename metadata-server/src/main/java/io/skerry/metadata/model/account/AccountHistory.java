@@ -1,5 +1,6 @@
 package io.skerry.metadata.model.account;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,12 +15,14 @@ import java.util.TreeMap;
 /// @param memberships counts a user's additions to and removals from each supplementary group, by
 ///   gid: odd for a member
 /// @param ranges the uids that a user may impersonate, as numbered at its home
+@RecordBuilder
 public record AccountHistory(
     int life,
     long revokedAtMillis,
     SortedMap<Integer, Integer> memberships,
     int rangesVersion,
-    List<IdRange> ranges) {
+    List<IdRange> ranges)
+    implements AccountHistoryBuilder.With {
   public static final AccountHistory RESERVED =
       new AccountHistory(0, 0, new TreeMap<>(), 0, List.of());
 
@@ -42,19 +45,11 @@ public record AccountHistory(
     return isOn(life);
   }
 
-  public AccountHistory withLife(int changed) {
-    return new AccountHistory(changed, revokedAtMillis, memberships, rangesVersion, ranges);
-  }
-
   public AccountHistory withRevokedAt(long millis) {
-    return new AccountHistory(life, millis, memberships, rangesVersion, ranges);
-  }
-
-  public AccountHistory withMemberships(SortedMap<Integer, Integer> changed) {
-    return new AccountHistory(life, revokedAtMillis, changed, rangesVersion, ranges);
+    return withRevokedAtMillis(millis);
   }
 
   public AccountHistory withRanges(int version, List<IdRange> changed) {
-    return new AccountHistory(life, revokedAtMillis, memberships, version, changed);
+    return with().rangesVersion(version).ranges(changed).build();
   }
 }

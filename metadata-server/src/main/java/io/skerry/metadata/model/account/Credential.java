@@ -10,6 +10,7 @@ import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.WorkloadClaims;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -22,6 +23,7 @@ import java.util.Optional;
 /// @param role the role of its certificates; `USER` except for devices and sessions
 /// @param name the user or the gateway
 /// @param expiresAtMillis [#NEVER] if it is valid until it is revoked
+@RecordBuilder
 public record Credential(
     String id,
     Role role,
@@ -30,7 +32,7 @@ public record Credential(
     long expiresAtMillis,
     CredentialTerms terms,
     Detail detail)
-    implements Row {
+    implements Row, CredentialBuilder.With {
   public static final long NEVER = Long.MAX_VALUE;
 
   private static final int ID_LENGTH = 16;
@@ -145,7 +147,7 @@ public record Credential(
   }
 
   public Credential expiringAt(long millis) {
-    return new Credential(id, role, name, createdAtMillis, millis, terms, detail);
+    return withExpiresAtMillis(millis);
   }
 
   public CredentialOrigin origin() {
@@ -156,21 +158,9 @@ public record Credential(
     return withTerms(new CredentialTerms(terms.note(), terms.scope(), terms.createdBy(), origin));
   }
 
-  public Credential withTerms(CredentialTerms changed) {
-    return new Credential(id, role, name, createdAtMillis, expiresAtMillis, changed, detail);
-  }
-
-  public Credential withRole(Role changed) {
-    return new Credential(id, changed, name, createdAtMillis, expiresAtMillis, terms, detail);
-  }
-
   /// Returns the detail of a workload binding; must not be called for other kinds.
   public Workload workload() {
     return (Workload) detail;
-  }
-
-  public Credential withDetail(Detail changed) {
-    return new Credential(id, role, name, createdAtMillis, expiresAtMillis, terms, changed);
   }
 
   public static RowKey<Credential> key(CredentialKind kind, Role role, String name, String id) {

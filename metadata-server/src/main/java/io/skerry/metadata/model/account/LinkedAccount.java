@@ -6,6 +6,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.AccountKey;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 /// @param keys the account's origin, then the accounts that were merged with it
 /// @param partners the clusters whose links may change the account
 /// @param seen the local account when `history` was last updated
+@RecordBuilder
 public record LinkedAccount(
     int id,
     List<AccountKey> keys,
@@ -24,7 +26,7 @@ public record LinkedAccount(
     List<String> partners,
     AccountHistory history,
     Seen seen)
-    implements Row {
+    implements Row, LinkedAccountBuilder.With {
   public LinkedAccount {
     keys = List.copyOf(keys);
     partners = partners.stream().distinct().sorted().toList();
@@ -55,25 +57,9 @@ public record LinkedAccount(
     return keys.stream().anyMatch(key -> key.home().equals(cluster));
   }
 
-  public LinkedAccount withKeys(List<AccountKey> changed) {
-    return new LinkedAccount(id, changed, origin, partners, history, seen);
-  }
-
-  public LinkedAccount withOrigin(Origin changed) {
-    return new LinkedAccount(id, keys, changed, partners, history, seen);
-  }
-
   public LinkedAccount withPartner(String cluster) {
     List<String> more = Stream.concat(partners.stream(), Stream.of(cluster)).toList();
-    return new LinkedAccount(id, keys, origin, more, history, seen);
-  }
-
-  public LinkedAccount withHistory(AccountHistory changed) {
-    return new LinkedAccount(id, keys, origin, partners, changed, seen);
-  }
-
-  public LinkedAccount withSeen(Seen changed) {
-    return new LinkedAccount(id, keys, origin, partners, history, changed);
+    return withPartners(more);
   }
 
   public static RowKey<LinkedAccount> key(boolean isGroup, int id) {

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.MirrorAccount;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -19,6 +20,7 @@ import java.util.List;
 /// @param linkDeleted whether a mirror identity was revoked because its link was deleted
 /// @param laterNamespacesFrom the lowest ID of the namespaces that a mirror identity may link to
 ///   its partner; 0 for none
+@RecordBuilder
 public record User(
     String name,
     int uid,
@@ -28,7 +30,7 @@ public record User(
     List<IdRange> impersonatedUids,
     boolean linkDeleted,
     int laterNamespacesFrom)
-    implements Row {
+    implements Row, UserBuilder.With {
 
   public User {
     groups = List.copyOf(groups);
@@ -47,35 +49,11 @@ public record User(
 
   /// Returns a copy whose certificates issued up to `millis` are revoked.
   public User revokedAt(long millis) {
-    return new User(
-        name, uid, gid, groups, millis, impersonatedUids, linkDeleted, laterNamespacesFrom);
-  }
-
-  public User withImpersonatedUids(List<IdRange> ranges) {
-    return new User(
-        name, uid, gid, groups, revokedAtMillis, ranges, linkDeleted, laterNamespacesFrom);
-  }
-
-  public User withGroups(List<Integer> gids) {
-    return new User(
-        name, uid, gid, gids, revokedAtMillis, impersonatedUids, linkDeleted, laterNamespacesFrom);
-  }
-
-  public User withUid(int changed) {
-    return new User(
-        name,
-        changed,
-        gid,
-        groups,
-        revokedAtMillis,
-        impersonatedUids,
-        linkDeleted,
-        laterNamespacesFrom);
+    return withRevokedAtMillis(millis);
   }
 
   public User withLinkDeleted() {
-    return new User(
-        name, uid, gid, groups, revokedAtMillis, impersonatedUids, true, laterNamespacesFrom);
+    return with().linkDeleted(true).build();
   }
 
   public boolean isMirror() {

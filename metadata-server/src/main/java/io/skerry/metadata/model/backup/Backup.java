@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,6 +19,7 @@ import java.util.List;
 ///   that wrote a backup to an external store; otherwise empty
 /// @param store ID of the external store that holds its metadata and file data; 0 if it contains
 ///   only metadata
+@RecordBuilder
 public record Backup(
     long id,
     long createdAtMillis,
@@ -26,7 +28,7 @@ public record Backup(
     Phase phase,
     String location,
     int store)
-    implements Row {
+    implements Row, BackupBuilder.With {
 
   /// The expiry time of a backup that is kept until it is released or superseded.
   public static final long NEVER = Long.MAX_VALUE;
@@ -102,15 +104,7 @@ public record Backup(
 
   /// Returns a copy that is marked complete and expires at `untilMillis`.
   public Backup completed(long untilMillis) {
-    return new Backup(id, createdAtMillis, untilMillis, createdBy, Phase.COMPLETE, location, store);
-  }
-
-  public Backup withLocation(String file) {
-    return new Backup(id, createdAtMillis, expiresAtMillis, createdBy, phase, file, store);
-  }
-
-  public Backup withPhase(Phase changed) {
-    return new Backup(id, createdAtMillis, expiresAtMillis, createdBy, changed, location, store);
+    return with().expiresAtMillis(untilMillis).phase(Phase.COMPLETE).build();
   }
 
   public boolean complete() {

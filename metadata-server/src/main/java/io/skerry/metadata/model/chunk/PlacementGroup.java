@@ -7,6 +7,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.SiteReplicas;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 /// @param stripeConstraint scheme and sites of a site-constrained stripe; this placement group is
 ///   at one of those sites
 /// @param closed whether it receives no new chunks because no namespace has a matching policy
+@RecordBuilder
 public record PlacementGroup(
     int id,
     int epoch,
@@ -34,7 +36,7 @@ public record PlacementGroup(
     SiteReplicas sites,
     Optional<SiteErasureCoding> stripeConstraint,
     boolean closed)
-    implements Row {
+    implements Row, PlacementGroupBuilder.With {
   private static final int FIRST_EPOCH = 1;
 
   public PlacementGroup {
@@ -176,45 +178,35 @@ public record PlacementGroup(
 
   /// Returns the next epoch, with the given members.
   public PlacementGroup withMembers(List<Member> next) {
-    return new PlacementGroup(
-        id, epoch + 1, replicas, next, stripe, sites, stripeConstraint, closed);
+    return with().epoch(epoch + 1).members(next).build();
   }
 
   /// Returns a copy that belongs to the given stripe.
   public PlacementGroup in(int ofStripe) {
-    return new PlacementGroup(
-        id, epoch, replicas, members, ofStripe, sites, stripeConstraint, closed);
+    return withStripe(ofStripe);
   }
 
   /// Returns a copy with the given site constraint.
   public PlacementGroup constrainedTo(SiteReplicas constraint) {
-    return new PlacementGroup(
-        id, epoch, replicas, members, stripe, constraint, stripeConstraint, closed);
+    return withSites(constraint);
   }
 
   /// Returns a copy that is the part of a site-constrained stripe at `site`.
   public PlacementGroup constrainedTo(String site, SiteErasureCoding ofStripe) {
-    return new PlacementGroup(
-        id,
-        epoch,
-        replicas,
-        members,
-        stripe,
-        new SiteReplicas(List.of(site)),
-        Optional.of(ofStripe),
-        closed);
+    return with()
+        .sites(new SiteReplicas(List.of(site)))
+        .stripeConstraint(Optional.of(ofStripe))
+        .build();
   }
 
   /// Returns the next epoch, with the same members and another target replica count.
   public PlacementGroup withReplicas(int count) {
-    return new PlacementGroup(
-        id, epoch + 1, count, members, stripe, sites, stripeConstraint, closed);
+    return with().epoch(epoch + 1).replicas(count).build();
   }
 
   /// Returns the next epoch, closed or reopened.
   public PlacementGroup withClosed(boolean isClosed) {
-    return new PlacementGroup(
-        id, epoch + 1, replicas, members, stripe, sites, stripeConstraint, isClosed);
+    return with().epoch(epoch + 1).closed(isClosed).build();
   }
 
   /// Returns the final epoch, a tombstone without a stripe or members. The row remains because data

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.Role;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 
 /// A registered storage node or worker. Written by the root group and imported by the data groups.
@@ -14,6 +15,7 @@ import java.time.Duration;
 /// @param maintenanceUntilMillis time until which the node may be down without being considered
 ///   lost; 0 if not in maintenance
 /// @param revokedAtMillis certificates issued up to this time are rejected; 0 if never revoked
+@RecordBuilder
 public record Node(
     int id,
     String name,
@@ -25,7 +27,7 @@ public record Node(
     AdminState adminState,
     long maintenanceUntilMillis,
     long revokedAtMillis)
-    implements Row {
+    implements Row, NodeBuilder.With {
 
   /// Creates a node in the `SERVING` state.
   public Node(
@@ -118,44 +120,22 @@ public record Node(
   }
 
   public Node withState(boolean isUp, String newAddress, Space newSpace) {
-    return new Node(
-        id,
-        name,
-        role,
-        location,
-        newAddress,
-        isUp,
-        newSpace,
-        adminState,
-        maintenanceUntilMillis,
-        revokedAtMillis);
+    return with().address(newAddress).up(isUp).space(newSpace).build();
   }
 
   public Node withAdminState(AdminState changed) {
     boolean stillUp = up && changed != AdminState.REMOVED;
-    return new Node(
-        id,
-        name,
-        role,
-        location,
-        address,
-        stillUp,
-        space,
-        changed,
-        maintenanceUntilMillis,
-        revokedAtMillis);
+    return with().up(stillUp).adminState(changed).build();
   }
 
   /// @param untilMillis end of the maintenance window; 0 for none
   public Node withMaintenanceUntil(long untilMillis) {
-    return new Node(
-        id, name, role, location, address, up, space, adminState, untilMillis, revokedAtMillis);
+    return withMaintenanceUntilMillis(untilMillis);
   }
 
   /// Returns a copy whose certificates issued up to `millis` are revoked.
   public Node revokedAt(long millis) {
-    return new Node(
-        id, name, role, location, address, up, space, adminState, maintenanceUntilMillis, millis);
+    return withRevokedAtMillis(millis);
   }
 
   public Duration remainingMaintenance(long nowMillis) {

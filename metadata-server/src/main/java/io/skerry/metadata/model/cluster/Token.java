@@ -8,6 +8,7 @@ import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.Optional;
 /// @param terms those of the device that joins
 /// @param grant that of the mirror identity that joins
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
+@RecordBuilder
 public record Token(
     byte[] hash,
     Role role,
@@ -29,7 +31,7 @@ public record Token(
     int macVersion,
     CredentialTerms terms,
     MirrorGrant grant)
-    implements Row {
+    implements Row, TokenBuilder.With {
 
   /// Creates a token without terms.
   public Token(
@@ -85,20 +87,11 @@ public record Token(
   }
 
   public Token usedBy(Use applicant) {
-    return new Token(
-        hash,
-        role,
-        name,
-        location,
-        expiresAtMillis,
-        Optional.of(applicant),
-        macVersion,
-        terms,
-        grant);
+    return withUse(Optional.of(applicant));
   }
 
   public Token expiringAt(long millis) {
-    return new Token(hash, role, name, location, millis, use, macVersion, terms, grant);
+    return withExpiresAtMillis(millis);
   }
 
   /// Returns the key of the device that redeems this token. Servers and mirror identities have
@@ -112,14 +105,6 @@ public record Token(
   /// See [Credential#holder(Role, String)].
   public String holder() {
     return Credential.holder(role, name);
-  }
-
-  public Token withTerms(CredentialTerms changed) {
-    return new Token(hash, role, name, location, expiresAtMillis, use, macVersion, changed, grant);
-  }
-
-  public Token withGrant(MirrorGrant changed) {
-    return new Token(hash, role, name, location, expiresAtMillis, use, macVersion, terms, changed);
   }
 
   /// Returns whether the mirror identity of this token may choose its partner, role and accounts.

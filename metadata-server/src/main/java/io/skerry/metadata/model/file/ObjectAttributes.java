@@ -2,6 +2,7 @@ package io.skerry.metadata.model.file;
 
 import io.skerry.metadata.model.EnumNumbers;
 import io.skerry.metadata.model.KeyBytes;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.UUID;
 
@@ -12,13 +13,15 @@ import java.util.UUID;
 /// @param parts the parts of a multipart object; empty for other objects
 /// @param kind how a directory appears as a key
 /// @param versioning the setting of a directory, which applies to its whole tree
+@RecordBuilder
 public record ObjectAttributes(
     String etag,
     String checksum,
     List<PartRun> parts,
     ObjectVersion version,
     DirectoryKind kind,
-    Versioning versioning) {
+    Versioning versioning)
+    implements ObjectAttributesBuilder.With {
   public static final ObjectAttributes NONE = ofContent("", "", List.of());
 
   /// Consecutive parts with the same size in bytes and the same checksum.
@@ -90,17 +93,5 @@ public record ObjectAttributes(
   public static String derivedEtag(int namespace, long inode, long version) {
     byte[] identity = new KeyBytes().int32(namespace).int64(inode).int64(version).build();
     return UUID.nameUUIDFromBytes(identity).toString().replace("-", "") + "-1";
-  }
-
-  public ObjectAttributes withVersion(ObjectVersion changed) {
-    return new ObjectAttributes(etag, checksum, parts, changed, kind, versioning);
-  }
-
-  public ObjectAttributes withKind(DirectoryKind changed) {
-    return new ObjectAttributes(etag, checksum, parts, version, changed, versioning);
-  }
-
-  public ObjectAttributes withVersioning(Versioning changed) {
-    return new ObjectAttributes(etag, checksum, parts, version, kind, changed);
   }
 }

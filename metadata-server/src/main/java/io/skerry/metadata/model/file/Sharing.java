@@ -3,13 +3,16 @@ package io.skerry.metadata.model.file;
 import io.skerry.metadata.model.EnumNumbers;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
 /// The shares and share links of one inode, and how it came under the shares above it (ADR 0047).
 ///
 /// @param saves in a directory, the files that an editor has moved aside in order to save them
-public record Sharing(Offer offer, List<Grant> grants, List<Link> links, List<PendingSave> saves) {
+@RecordBuilder
+public record Sharing(Offer offer, List<Grant> grants, List<Link> links, List<PendingSave> saves)
+    implements SharingBuilder.With {
   public static final Sharing NONE = new Sharing(Offer.INHERITED, List.of(), List.of(), List.of());
 
   /// Limits the shares of one inode, and its links.
@@ -63,22 +66,6 @@ public record Sharing(Offer offer, List<Grant> grants, List<Link> links, List<Pe
   /// @param name its former name, which the saved file is about to take
   /// @param uid the user who renamed it
   public record PendingSave(Name name, InodeId inode, int uid, long nanos) {}
-
-  public Sharing withOffer(Offer changed) {
-    return new Sharing(changed, grants, links, saves);
-  }
-
-  public Sharing withGrants(List<Grant> changed) {
-    return new Sharing(offer, changed, links, saves);
-  }
-
-  public Sharing withLinks(List<Link> changed) {
-    return new Sharing(offer, grants, changed, saves);
-  }
-
-  public Sharing withSaves(List<PendingSave> changed) {
-    return new Sharing(offer, grants, links, changed);
-  }
 
   /// Returns whether the inode itself has a share or a link.
   public boolean isPublished() {

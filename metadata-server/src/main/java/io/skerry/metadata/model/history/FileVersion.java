@@ -7,6 +7,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.AccessControl;
 import io.skerry.metadata.model.file.ObjectVersion;
 import io.skerry.proto.types.InodeId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 /// @param ancestors the distinct permissions of the directories that restricted access at that time
 /// @param author the uid that wrote the content; retention counts each author separately
 /// @param object present if a versioned directory keeps it until a user deletes it
+@RecordBuilder
 public record FileVersion(
     int namespace,
     InodeId inode,
@@ -28,7 +30,7 @@ public record FileVersion(
     int author,
     Optional<ObjectVersion> object,
     Charge charge)
-    implements RestorePoint {
+    implements RestorePoint, FileVersionBuilder.With {
   public FileVersion {
     ancestors = List.copyOf(ancestors);
     names = List.copyOf(names);
@@ -46,19 +48,9 @@ public record FileVersion(
     }
   }
 
-  public FileVersion withCharge(Charge changed) {
-    return new FileVersion(
-        namespace, inode, generation, names, createdNanos, ancestors, author, object, changed);
-  }
-
   /// Returns whether the namespace's retention policy does not apply.
   public boolean isPermanent() {
     return object.isPresent();
-  }
-
-  public FileVersion withNames(List<VersionName> changed) {
-    return new FileVersion(
-        namespace, inode, generation, changed, createdNanos, ancestors, author, object, charge);
   }
 
   public static RowKey<FileVersion> key(int namespace, InodeId inode, long generation) {

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.Name;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// A restore point that covers a whole namespace.
@@ -16,6 +17,7 @@ import java.util.List;
 /// @param lastInode the highest inode number issued or reserved before it was created
 /// @param links the IDs of the mirror links that have copied it, from or to this side. While this
 ///   side is their replica, they delete it with its counterpart.
+@RecordBuilder
 public record Snapshot(
     int namespace,
     long generation,
@@ -27,7 +29,7 @@ public record Snapshot(
     String schedule,
     long lastInode,
     List<String> links)
-    implements RestorePoint {
+    implements RestorePoint, SnapshotBuilder.With {
   public Snapshot {
     links = List.copyOf(links);
   }
@@ -63,59 +65,7 @@ public record Snapshot(
     return lockedUntilMillis != 0;
   }
 
-  public Snapshot withName(Name changed) {
-    return new Snapshot(
-        namespace,
-        generation,
-        view,
-        changed,
-        createdNanos,
-        creator,
-        lockedUntilMillis,
-        schedule,
-        lastInode,
-        links);
-  }
-
   public Snapshot withLockedUntil(long millis) {
-    return new Snapshot(
-        namespace,
-        generation,
-        view,
-        name,
-        createdNanos,
-        creator,
-        millis,
-        schedule,
-        lastInode,
-        links);
-  }
-
-  public Snapshot withLinks(List<String> changed) {
-    return new Snapshot(
-        namespace,
-        generation,
-        view,
-        name,
-        createdNanos,
-        creator,
-        lockedUntilMillis,
-        schedule,
-        lastInode,
-        changed);
-  }
-
-  public Snapshot withSchedule(String changed) {
-    return new Snapshot(
-        namespace,
-        generation,
-        view,
-        name,
-        createdNanos,
-        creator,
-        lockedUntilMillis,
-        changed,
-        lastInode,
-        links);
+    return withLockedUntilMillis(millis);
   }
 }

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 ///
 /// @param notices what imports did differently from the source, oldest first
 /// @param omissions the shares and credentials that the source left out of its last document
+@RecordBuilder
 public record AccessExchange(
     int namespace,
     String link,
@@ -23,7 +25,7 @@ public record AccessExchange(
     List<Notice> notices,
     List<String> omissions,
     Baseline baseline)
-    implements Row {
+    implements Row, AccessExchangeBuilder.With {
   private static final int MAX_NOTICES = 100;
 
   public AccessExchange {
@@ -56,29 +58,13 @@ public record AccessExchange(
             namespace, link, Version.NONE, Version.NONE, List.of(), List.of(), Baseline.NONE));
   }
 
-  public AccessExchange withExported(Version changed) {
-    return new AccessExchange(namespace, link, changed, imported, notices, omissions, baseline);
-  }
-
-  public AccessExchange withImported(Version changed) {
-    return new AccessExchange(namespace, link, exported, changed, notices, omissions, baseline);
-  }
-
-  public AccessExchange withOmissions(List<String> changed) {
-    return new AccessExchange(namespace, link, exported, imported, notices, changed, baseline);
-  }
-
-  public AccessExchange withBaseline(Baseline changed) {
-    return new AccessExchange(namespace, link, exported, imported, notices, omissions, changed);
-  }
-
   /// Adds the notices that are new, and drops the oldest ones beyond the limit.
   public AccessExchange withNotices(List<String> texts, long atMillis) {
     Map<String, Notice> all = new LinkedHashMap<>();
     notices.forEach(it -> all.put(it.text(), it));
     texts.stream().limit(MAX_NOTICES).forEach(it -> all.putIfAbsent(it, new Notice(it, atMillis)));
     List<Notice> kept = all.values().stream().skip(Math.max(0, all.size() - MAX_NOTICES)).toList();
-    return new AccessExchange(namespace, link, exported, imported, kept, omissions, baseline);
+    return with().notices(kept).build();
   }
 
   public static RowKey<AccessExchange> key(int namespace, String link) {

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.MirrorRecoveryPoint;
 import io.skerry.proto.types.MirrorReport;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +17,7 @@ import java.util.Optional;
 /// @param slot numbers a namespace's links from 0 without gaps, so that every mutation can find
 ///   them with cached lookups instead of a scan
 /// @param revision increases whenever `config` is replaced
+@RecordBuilder
 public record Mirror(
     int namespace,
     int slot,
@@ -27,7 +29,7 @@ public record Mirror(
     Fence fence,
     Snapshots snapshots,
     Status status)
-    implements Row {
+    implements Row, MirrorBuilder.With {
   /// Starts the names of the snapshots that belong to links.
   public static final String SNAPSHOT_PREFIX = "mirror-";
 
@@ -130,50 +132,24 @@ public record Mirror(
     return reportAgeMillis(nowMillis) - SILENCE_MILLIS > config.settings().interval().toMillis();
   }
 
-  public Mirror withSlot(int changed) {
-    return new Mirror(
-        namespace, changed, id, name, revision, config, promotion, fence, snapshots, status);
-  }
-
   /// Returns the next revision.
   public Mirror withConfig(MirrorConfig changed, Promotion protection) {
-    return new Mirror(
-        namespace, slot, id, name, revision + 1, changed, protection, fence, snapshots, status);
-  }
-
-  public Mirror withFence(Fence changed) {
-    return new Mirror(
-        namespace, slot, id, name, revision, config, promotion, changed, snapshots, status);
-  }
-
-  public Mirror withSnapshots(Snapshots changed) {
-    return new Mirror(
-        namespace, slot, id, name, revision, config, promotion, fence, changed, status);
+    return with().revision(revision + 1).config(changed).promotion(protection).build();
   }
 
   public Mirror withDirty(boolean dirty) {
     return withSnapshots(new Snapshots(snapshots.names(), snapshots.recoveryPoint(), dirty));
   }
 
-  public Mirror withStatus(Status changed) {
-    return new Mirror(
-        namespace, slot, id, name, revision, config, promotion, fence, snapshots, changed);
-  }
-
   /// Returns the row for a cluster that is restored from a backup.
   ///
   /// @param gap exceeds the number of revisions since the backup
   public Mirror restored(long gap) {
-    return new Mirror(
-        namespace,
-        slot,
-        id,
-        name,
-        revision + gap,
-        config.restored(),
-        new Promotion(promotion.promoted(), false),
-        Fence.NONE,
-        snapshots,
-        status);
+    return with()
+        .revision(revision + gap)
+        .config(config.restored())
+        .promotion(new Promotion(promotion.promoted(), false))
+        .fence(Fence.NONE)
+        .build();
   }
 }

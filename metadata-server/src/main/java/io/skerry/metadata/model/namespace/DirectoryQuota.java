@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.InodeId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /// The limits and usage of a directory tree. Every inode references its nearest quota directory,
 /// which may be the inode itself. The row exists until no usage is charged to it.
@@ -15,6 +16,7 @@ import io.skerry.proto.types.InodeId;
 /// @param inodes inodes of all types, including the directory itself
 /// @param trashCursor no trash entry up to this sequence number is charged to the quota
 /// @param versionBytes the bytes of file versions, which count toward the limit beside `bytes`
+@RecordBuilder
 public record DirectoryQuota(
     int namespace,
     InodeId directory,
@@ -24,17 +26,12 @@ public record DirectoryQuota(
     long inodes,
     long trashCursor,
     long versionBytes)
-    implements Row {
+    implements Row, DirectoryQuotaBuilder.With {
 
   /// Creates a quota without usage.
   public static DirectoryQuota of(
       int namespace, InodeId directory, long outer, Namespace.Quota limits) {
     return new DirectoryQuota(namespace, directory, outer, limits, 0, 0, 0, 0);
-  }
-
-  public DirectoryQuota withVersionBytes(long changed) {
-    return new DirectoryQuota(
-        namespace, directory, outer, limits, bytes, inodes, trashCursor, changed);
   }
 
   public static RowKey<DirectoryQuota> key(int namespace, InodeId directory) {
@@ -46,31 +43,8 @@ public record DirectoryQuota(
     return key(namespace, directory);
   }
 
-  public DirectoryQuota withLimits(Namespace.Quota changed) {
-    return new DirectoryQuota(
-        namespace, directory, outer, changed, bytes, inodes, trashCursor, versionBytes);
-  }
-
-  public DirectoryQuota withOuter(long changed) {
-    return new DirectoryQuota(
-        namespace, directory, changed, limits, bytes, inodes, trashCursor, versionBytes);
-  }
-
-  public DirectoryQuota withTrashCursor(long changed) {
-    return new DirectoryQuota(
-        namespace, directory, outer, limits, bytes, inodes, changed, versionBytes);
-  }
-
   /// Returns a copy with the usage adjusted. The deltas may be negative.
   public DirectoryQuota plus(long bytesDelta, long inodesDelta) {
-    return new DirectoryQuota(
-        namespace,
-        directory,
-        outer,
-        limits,
-        bytes + bytesDelta,
-        inodes + inodesDelta,
-        trashCursor,
-        versionBytes);
+    return with().bytes(bytes + bytesDelta).inodes(inodes + inodesDelta).build();
   }
 }

@@ -11,6 +11,7 @@ import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.VersionPolicy;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -165,6 +166,7 @@ public record Namespace(
   /// @param sites site constraint for replicas
   /// @param asyncSites sites of the constraint that writes neither send to nor wait for; sorted
   /// @param minSites number of sites whose receipts a commit requires, while that many are up
+  @RecordBuilder
   public record Policy(
       int replicas,
       int minReplicas,
@@ -175,7 +177,8 @@ public record Namespace(
       Optional<ErasureRule> erasureRule,
       SiteReplicas sites,
       List<String> asyncSites,
-      int minSites) {
+      int minSites)
+      implements NamespacePolicyBuilder.With {
     public Policy {
       asyncSites = asyncSites.stream().distinct().sorted().toList();
     }
@@ -200,102 +203,16 @@ public record Namespace(
       return asyncSites.contains(node.location().site());
     }
 
-    Policy withMinSites(int changed) {
-      return new Policy(
-          replicas,
-          minReplicas,
-          blockBytes,
-          chunkBytes,
-          inlineBytes,
-          compression,
-          erasureRule,
-          sites,
-          asyncSites,
-          changed);
-    }
-
-    Policy withAsyncSites(List<String> changed) {
-      return new Policy(
-          replicas,
-          minReplicas,
-          blockBytes,
-          chunkBytes,
-          inlineBytes,
-          compression,
-          erasureRule,
-          sites,
-          changed,
-          minSites);
-    }
-
     Policy withSites(SiteReplicas constraint, int quorum) {
-      return new Policy(
-          constraint.replicaSites().size(),
-          quorum,
-          blockBytes,
-          chunkBytes,
-          inlineBytes,
-          compression,
-          erasureRule,
-          constraint,
-          asyncSites,
-          minSites);
+      return with()
+          .replicas(constraint.replicaSites().size())
+          .minReplicas(quorum)
+          .sites(constraint)
+          .build();
     }
 
     Policy withReplicas(int count, int quorum) {
-      return new Policy(
-          count,
-          quorum,
-          blockBytes,
-          chunkBytes,
-          inlineBytes,
-          compression,
-          erasureRule,
-          sites,
-          asyncSites,
-          minSites);
-    }
-
-    Policy withInlineBytes(int changed) {
-      return new Policy(
-          replicas,
-          minReplicas,
-          blockBytes,
-          chunkBytes,
-          changed,
-          compression,
-          erasureRule,
-          sites,
-          asyncSites,
-          minSites);
-    }
-
-    Policy withCompression(Compression changed) {
-      return new Policy(
-          replicas,
-          minReplicas,
-          blockBytes,
-          chunkBytes,
-          inlineBytes,
-          changed,
-          erasureRule,
-          sites,
-          asyncSites,
-          minSites);
-    }
-
-    Policy withErasureRule(Optional<ErasureRule> changed) {
-      return new Policy(
-          replicas,
-          minReplicas,
-          blockBytes,
-          chunkBytes,
-          inlineBytes,
-          compression,
-          changed,
-          sites,
-          asyncSites,
-          minSites);
+      return with().replicas(count).minReplicas(quorum).build();
     }
   }
 

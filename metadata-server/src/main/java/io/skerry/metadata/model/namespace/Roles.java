@@ -4,6 +4,7 @@ import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.file.Share;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -20,13 +21,15 @@ import java.util.TreeSet;
 /// @param shares the grants that are limited to a directory, in the order of their creation
 /// @param linksAllowed whether share links may give access to people without an account
 /// @param audience the IDs of the clusters whose users have the default role, or [#LOCAL]
+@RecordBuilder
 public record Roles(
     NamespaceRole defaultRole,
     SortedMap<Integer, NamespaceRole> users,
     SortedMap<Integer, NamespaceRole> groups,
     List<Share> shares,
     boolean linksAllowed,
-    Set<String> audience) {
+    Set<String> audience)
+    implements RolesBuilder.With {
   /// Stands for this cluster in an audience.
   public static final String LOCAL = "";
 
@@ -55,21 +58,9 @@ public record Roles(
         Collections.singleton(LOCAL));
   }
 
-  public Roles withShares(List<Share> changed) {
-    return new Roles(defaultRole, users, groups, changed, linksAllowed, audience);
-  }
-
-  public Roles withAudience(Set<String> changed) {
-    return new Roles(defaultRole, users, groups, shares, linksAllowed, changed);
-  }
-
   /// Returns the default role of a user who is at home in these clusters.
   public NamespaceRole defaultRoleAt(Set<String> homes) {
     return Collections.disjoint(audience, homes) ? NamespaceRole.NONE : defaultRole;
-  }
-
-  public Roles withLinksAllowed(boolean allowed) {
-    return new Roles(defaultRole, users, groups, shares, allowed, audience);
   }
 
   /// Returns a copy without the role and the shares of a user or user group.
@@ -87,16 +78,12 @@ public record Roles(
         .findFirst();
   }
 
-  public Roles withDefaultRole(NamespaceRole role) {
-    return new Roles(role, users, groups, shares, linksAllowed, audience);
-  }
-
   public Roles withUser(int uid, NamespaceRole role) {
-    return new Roles(defaultRole, with(users, uid, role), groups, shares, linksAllowed, audience);
+    return withUsers(with(users, uid, role));
   }
 
   public Roles withGroup(int gid, NamespaceRole role) {
-    return new Roles(defaultRole, users, with(groups, gid, role), shares, linksAllowed, audience);
+    return withGroups(with(groups, gid, role));
   }
 
   private static SortedMap<Integer, NamespaceRole> with(

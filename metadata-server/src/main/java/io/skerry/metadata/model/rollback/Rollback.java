@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.Job;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 /// @param lost the changes that cannot be replayed and have yet to be repeated
 /// @param settled lost changes that were repeated or acknowledged, and are not reported again
 /// @param gaps why the accounts need a review; at most one for each timeline
+@RecordBuilder
 public record Rollback(
     long detectedMillis,
     long acknowledgedMillis,
@@ -25,7 +27,7 @@ public record Rollback(
     List<RevocationEntry> lost,
     List<RevocationEntry> settled,
     List<LogGap> gaps)
-    implements Row {
+    implements Row, RollbackBuilder.With {
   public static final Rollback NONE =
       new Rollback(0, 0, List.of(), List.of(), List.of(), List.of());
 
@@ -60,22 +62,17 @@ public record Rollback(
   /// Returns a copy that lists a change as lost, unless it [is known][#knows].
   public Rollback withLost(RevocationEntry change) {
     List<RevocationEntry> more = Stream.concat(lost.stream(), Stream.of(change)).toList();
-    return knows(change) || more.size() > MAX_LOST
-        ? this
-        : new Rollback(detectedMillis, acknowledgedMillis, evidence, more, settled, gaps);
+    return knows(change) || more.size() > MAX_LOST ? this : with().lost(more).build();
   }
 
   /// Returns a copy in which the matching lost changes are settled.
   public Rollback settle(Predicate<RevocationEntry> done) {
     List<RevocationEntry> all =
         Stream.concat(settled.stream(), lost.stream().filter(done)).toList();
-    return new Rollback(
-        detectedMillis,
-        acknowledgedMillis,
-        evidence,
-        lost.stream().filter(done.negate()).toList(),
-        all.subList(Math.max(0, all.size() - 2 * MAX_LOST), all.size()),
-        gaps);
+    return with()
+        .lost(lost.stream().filter(done.negate()).toList())
+        .settled(all.subList(Math.max(0, all.size() - 2 * MAX_LOST), all.size()))
+        .build();
   }
 
   /// Returns a copy with a gap, unless one in the same timeline extends at least as far.
@@ -85,10 +82,6 @@ public record Rollback(
             .anyMatch(same.and(it -> it.position().sequence() >= gap.position().sequence()))
         ? this
         : withGaps(Stream.concat(gaps.stream().filter(same.negate()), Stream.of(gap)).toList());
-  }
-
-  public Rollback withGaps(List<LogGap> changed) {
-    return new Rollback(detectedMillis, acknowledgedMillis, evidence, lost, settled, changed);
   }
 
   public static RowKey<Rollback> singletonKey() {

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// A client's lease with this metadata group. Expiry is a committed change.
@@ -19,6 +20,7 @@ import java.util.List;
 ///   leaving members to reach the write quorum
 /// @param fencedThrough the highest fencing token whose locks were released by lease expiry
 /// @param client how the client described itself; empty if unknown
+@RecordBuilder
 public record Session(
     long id,
     String principal,
@@ -29,7 +31,7 @@ public record Session(
     List<Integer> blockedGroups,
     long fencedThrough,
     String client)
-    implements Row {
+    implements Row, SessionBuilder.With {
   public Session {
     blockedGroups = List.copyOf(blockedGroups);
   }
@@ -56,84 +58,6 @@ public record Session(
 
   public static RowRange<Session> all() {
     return RowRange.all(Table.SESSION);
-  }
-
-  public Session withPrincipal(String other) {
-    return new Session(
-        id,
-        other,
-        acknowledgedBelow,
-        openedAtMillis,
-        delegations,
-        locks,
-        blockedGroups,
-        fencedThrough,
-        client);
-  }
-
-  public Session withAcknowledgedBelow(long number) {
-    return new Session(
-        id,
-        principal,
-        number,
-        openedAtMillis,
-        delegations,
-        locks,
-        blockedGroups,
-        fencedThrough,
-        client);
-  }
-
-  public Session withLocks(int count) {
-    return new Session(
-        id,
-        principal,
-        acknowledgedBelow,
-        openedAtMillis,
-        delegations,
-        count,
-        blockedGroups,
-        fencedThrough,
-        client);
-  }
-
-  public Session withBlockedGroups(List<Integer> groups) {
-    return new Session(
-        id,
-        principal,
-        acknowledgedBelow,
-        openedAtMillis,
-        delegations,
-        locks,
-        groups,
-        fencedThrough,
-        client);
-  }
-
-  public Session withFencedThrough(long token) {
-    return new Session(
-        id,
-        principal,
-        acknowledgedBelow,
-        openedAtMillis,
-        delegations,
-        locks,
-        blockedGroups,
-        token,
-        client);
-  }
-
-  public Session withClient(String text) {
-    return new Session(
-        id,
-        principal,
-        acknowledgedBelow,
-        openedAtMillis,
-        delegations,
-        locks,
-        blockedGroups,
-        fencedThrough,
-        text);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.ChunkId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /// An object in an external store that holds chunks of one namespace (ADR 0048). The row is written
 /// before the object and deleted after it.
@@ -16,6 +17,7 @@ import io.skerry.proto.types.ChunkId;
 /// @param sinceMillis when it entered its state
 /// @param newestBackup the newest backup when it was stored, which may not know it, or, once it is
 ///   retired, the newest backup that may need it; 0 if none
+@RecordBuilder
 public record Pack(
     ChunkId id,
     int store,
@@ -24,7 +26,7 @@ public record Pack(
     Content content,
     long sinceMillis,
     long newestBackup)
-    implements Row {
+    implements Row, PackBuilder.With {
   /// The numbers are persisted.
   public enum State {
     /// A worker is writing the object.
@@ -75,15 +77,7 @@ public record Pack(
   }
 
   public Pack withState(State changed, long nowMillis) {
-    return new Pack(id, store, namespace, changed, content, nowMillis, newestBackup);
-  }
-
-  public Pack withContent(Content changed) {
-    return new Pack(id, store, namespace, state, changed, sinceMillis, newestBackup);
-  }
-
-  public Pack withNewestBackup(long changed) {
-    return new Pack(id, store, namespace, state, content, sinceMillis, changed);
+    return with().state(changed).sinceMillis(nowMillis).build();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.InodeId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.Optional;
 /// @param ciphertextDigest computed by the writer; `NONE` for an inline chunk
 /// @param storedBytes size of the encrypted blocks according to the writer; 0 if unknown
 /// @param contentKind according to the writer, if the chunk holds the start of the file
+@RecordBuilder
 public record NewChunk(
     long offset,
     ChunkId chunk,
@@ -32,7 +34,8 @@ public record NewChunk(
     ChunkSalt salt,
     CiphertextDigest ciphertextDigest,
     int storedBytes,
-    ContentKind contentKind) {
+    ContentKind contentKind)
+    implements NewChunkBuilder.With {
   public NewChunk {
     receipts = List.copyOf(receipts);
     mappings = List.copyOf(mappings);
@@ -84,60 +87,8 @@ public record NewChunk(
   /// Maps the chunk's bytes from `chunkOffset` up to the next mapping to the file offset `offset`.
   public record ExtentMapping(int chunkOffset, long offset) {}
 
-  public NewChunk withMappings(List<ExtentMapping> changed) {
-    return new NewChunk(
-        offset,
-        chunk,
-        length,
-        receipts,
-        inline,
-        changed,
-        salt,
-        ciphertextDigest,
-        storedBytes,
-        contentKind);
-  }
-
-  public NewChunk withStoredBytes(int changed) {
-    return new NewChunk(
-        offset,
-        chunk,
-        length,
-        receipts,
-        inline,
-        mappings,
-        salt,
-        ciphertextDigest,
-        changed,
-        contentKind);
-  }
-
-  public NewChunk withContentKind(ContentKind changed) {
-    return new NewChunk(
-        offset,
-        chunk,
-        length,
-        receipts,
-        inline,
-        mappings,
-        salt,
-        ciphertextDigest,
-        storedBytes,
-        changed);
-  }
-
   public NewChunk withSaltAndDigest(ChunkSalt changedSalt, CiphertextDigest changedDigest) {
-    return new NewChunk(
-        offset,
-        chunk,
-        length,
-        receipts,
-        inline,
-        mappings,
-        changedSalt,
-        changedDigest,
-        storedBytes,
-        contentKind);
+    return with().salt(changedSalt).ciphertextDigest(changedDigest).build();
   }
 
   /// Returns the initial extent and one per mapping. Out-of-order mappings produce empty extents.

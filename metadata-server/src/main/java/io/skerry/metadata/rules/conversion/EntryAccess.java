@@ -10,13 +10,16 @@ import io.skerry.metadata.rules.permission.AclRules;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// Everything in an inode that decides who may access it and its future entries.
 ///
 /// @param acl the complete access ACL, which includes the permission bits
+@RecordBuilder
 record EntryAccess(
-    List<Acl.Entry> acl, List<Acl.Entry> defaults, ModeOrigin origin, Sharing.Offer offer) {
+    List<Acl.Entry> acl, List<Acl.Entry> defaults, ModeOrigin origin, Sharing.Offer offer)
+    implements EntryAccessBuilder.With {
   static EntryAccess of(StateReader state, Inode inode) {
     int namespace = inode.namespace();
     return new EntryAccess(
@@ -25,22 +28,6 @@ record EntryAccess(
         Acls.entries(state, namespace, inode.extras().defaultAcl()),
         inode.ownership().origin(),
         inode.sharing().offer());
-  }
-
-  EntryAccess withAcl(List<Acl.Entry> changed) {
-    return new EntryAccess(changed, defaults, origin, offer);
-  }
-
-  EntryAccess withDefaults(List<Acl.Entry> changed) {
-    return new EntryAccess(acl, changed, origin, offer);
-  }
-
-  EntryAccess withOrigin(ModeOrigin changed) {
-    return new EntryAccess(acl, defaults, changed, offer);
-  }
-
-  EntryAccess withOffer(Sharing.Offer changed) {
-    return new EntryAccess(acl, defaults, origin, changed);
   }
 
   EntryAccess withoutWithdrawn(ShareEntries entries, boolean trashed) {

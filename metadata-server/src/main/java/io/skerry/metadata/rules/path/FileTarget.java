@@ -4,6 +4,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
 /// @param expectedDirectory the directory that must contain the last component
 /// @param precondition the state that the last component must have
 /// @param boundary the directory below which no symbolic link is followed
+@RecordBuilder
 public record FileTarget(
     int namespace,
     InodeId base,
@@ -26,7 +28,8 @@ public record FileTarget(
     Optional<InodeId> expected,
     Optional<InodeId> expectedDirectory,
     Optional<Precondition> precondition,
-    Optional<Boundary> boundary) {
+    Optional<Boundary> boundary)
+    implements FileTargetBuilder.With {
   /// The directory that the first `depth` components must lead to.
   public record Boundary(int depth, InodeId directory) {}
 
@@ -88,50 +91,27 @@ public record FileTarget(
   /// Returns a copy that resolves only to the given inode and directory, where present. It does not
   /// follow a trailing symbolic link and has no precondition.
   public FileTarget expecting(Optional<InodeId> inode, Optional<InodeId> directory) {
-    return new FileTarget(
-        namespace, base, names, false, openProof, inode, directory, Optional.empty(), boundary);
+    return with()
+        .follow(false)
+        .expected(inode)
+        .expectedDirectory(directory)
+        .precondition(Optional.empty())
+        .build();
   }
 
   /// Returns a copy with a precondition. It does not follow a trailing symbolic link.
   public FileTarget onlyIf(Precondition condition) {
-    return new FileTarget(
-        namespace,
-        base,
-        names,
-        false,
-        openProof,
-        expected,
-        expectedDirectory,
-        Optional.of(condition),
-        boundary);
+    return with().follow(false).precondition(Optional.of(condition)).build();
   }
 
   /// Returns a copy that cannot leave a directory.
   public FileTarget beneath(Boundary limit) {
-    return new FileTarget(
-        namespace,
-        base,
-        names,
-        false,
-        openProof,
-        expected,
-        expectedDirectory,
-        precondition,
-        Optional.of(limit));
+    return with().follow(false).boundary(Optional.of(limit)).build();
   }
 
   /// Returns a copy with another path.
   FileTarget from(InodeId directory, List<Name> path) {
-    return new FileTarget(
-        namespace,
-        directory,
-        path,
-        follow,
-        openProof,
-        expected,
-        expectedDirectory,
-        precondition,
-        boundary);
+    return with().base(directory).names(path).build();
   }
 
   /// Returns whether an expected inode or directory, a precondition or a boundary is set.

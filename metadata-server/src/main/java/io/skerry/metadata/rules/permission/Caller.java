@@ -14,6 +14,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.AccountKey;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,6 +37,7 @@ import java.util.stream.Collectors;
 /// @param link present if the caller is the visitor of a share link that the user created
 /// @param homes the clusters at which the user is at home; see [Roles#audience]
 /// @param author what the change feed records about the caller
+@RecordBuilder
 public record Caller(
     String principal,
     int uid,
@@ -48,7 +50,8 @@ public record Caller(
     LongPredicate withdrawn,
     Optional<LinkScope> link,
     Set<String> homes,
-    Author author) {
+    Author author)
+    implements CallerBuilder.With {
 
   /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
@@ -200,49 +203,13 @@ public record Caller(
 
   /// Like [#in(StateReader, Namespace)], for a caller whose commands may involve large trees.
   public Caller in(StateReader state, Namespace namespace, TreeSurvey.Source surveys) {
-    return new Caller(
-        principal,
-        uid,
-        gid,
-        groups,
-        superuser,
-        scope,
-        CallerGrants.of(state, this, namespace, surveys),
-        names,
-        withdrawn,
-        link,
-        homes,
-        author);
+    return withGrants(CallerGrants.of(state, this, namespace, surveys));
   }
 
   /// Returns this caller's user with the same roles and shares, but outside the directory too.
   public Caller unconfined() {
 
-    return new Caller(
-        principal,
-        uid,
-        gid,
-        groups,
-        superuser,
-        TokenScope.FULL,
-        grants.unconfined(),
-        names,
-        withdrawn,
-        Optional.empty(),
-        homes,
-        author);
-  }
-
-  public Caller withNames(AccountNames changed) {
-    return new Caller(
-        principal, uid, gid, groups, superuser, scope, grants, changed, withdrawn, link, homes,
-        author);
-  }
-
-  public Caller withAuthor(Author changed) {
-    return new Caller(
-        principal, uid, gid, groups, superuser, scope, grants, names, withdrawn, link, homes,
-        changed);
+    return with().scope(TokenScope.FULL).grants(grants.unconfined()).link(Optional.empty()).build();
   }
 
   /// Returns the cause of this caller's change.
@@ -253,8 +220,7 @@ public record Caller(
   }
 
   public Caller withWithdrawals(LongPredicate changed) {
-    return new Caller(
-        principal, uid, gid, groups, superuser, scope, grants, names, changed, link, homes, author);
+    return withWithdrawn(changed);
   }
 
   /// @param keys the identities of the caller's account
@@ -264,44 +230,28 @@ public record Caller(
         keys.stream()
             .map(it -> it.home().equals(cluster) ? Roles.LOCAL : it.home())
             .collect(Collectors.toUnmodifiableSet());
-    return new Caller(
-        principal, uid, gid, groups, superuser, scope, grants, names, withdrawn, link, changed,
-        author);
+    return with().homes(changed).build();
   }
 
   /// Returns the caller's user with a restricted credential, which is never a superuser.
   public Caller withoutPrivileges(TokenScope limits) {
-    return new Caller(
-        principal,
-        uid,
-        gid,
-        groups,
-        false,
-        limits,
-        CallerGrants.NONE,
-        names,
-        withdrawn,
-        Optional.empty(),
-        homes,
-        author);
+    return with()
+        .superuser(false)
+        .scope(limits)
+        .grants(CallerGrants.NONE)
+        .link(Optional.empty())
+        .build();
   }
 
   /// Returns the visitor of a link that this caller's user created.
   ///
   /// @param limits the link's scope, which names a directory
   public Caller visitor(TokenScope limits, LinkScope through) {
-    return new Caller(
-        principal,
-        uid,
-        gid,
-        groups,
-        false,
-        limits,
-        CallerGrants.NONE,
-        names,
-        withdrawn,
-        Optional.of(through),
-        homes,
-        author);
+    return with()
+        .superuser(false)
+        .scope(limits)
+        .grants(CallerGrants.NONE)
+        .link(Optional.of(through))
+        .build();
   }
 }
