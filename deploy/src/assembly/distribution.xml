@@ -48,6 +48,7 @@
       <outputDirectory>lib/cli</outputDirectory>
       <excludes>
         <exclude>${accp.jar}</exclude>
+        <exclude>bc*-jdk18on-*.jar</exclude>
         <exclude>org.eclipse.jgit-*.jar</exclude>
       </excludes>
     </fileSet>
@@ -56,6 +57,7 @@
       <outputDirectory>lib/cli</outputDirectory>
       <includes>
         <include>${accp.jar}</include>
+        <include>bc*-jdk18on-*.jar</include>
         <include>org.eclipse.jgit-*.jar</include>
       </includes>
     </fileSet>

@@ -1,13 +1,10 @@
 package io.skerry.web;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
 import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.InetAddress;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -17,15 +14,22 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import java.util.Date;
 import java.util.List;
-import java.util.Locale;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 
 /// A server certificate that clients trust directly (RFC 5280). It is not a CA, so trusting it
 /// affects only its own host names, and it is independent of the cluster's CA and its rotations.
@@ -37,18 +41,6 @@ public record SelfSignedCertificate(Path dir) {
 
   private static final Duration CLOCK_SKEW = Duration.ofDays(1);
   private static final int SERIAL_BITS = 127;
-  private static final int VERSION_3 = 2;
-  private static final int VERSION_TAG = 0xa0;
-  private static final int EXTENSIONS_TAG = 0xa3;
-  private static final int DNS_NAME_TAG = 0x82;
-  private static final int IP_ADDRESS_TAG = 0x87;
-  private static final int FIRST_GENERALIZED_YEAR = 2050;
-  private static final String ECDSA_WITH_SHA256 = "2a8648ce3d040302";
-  private static final String ORGANIZATION = "55040a";
-  private static final String ALTERNATIVE_NAMES = "551d11";
-  private static final String BASIC_CONSTRAINTS = "551d13";
-  private static final String EXTENDED_KEY_USAGE = "551d25";
-  private static final String SERVER_AUTHENTICATION = "2b06010505070301";
 
   /// Returns the file that clients must trust.
   public Path file() {
@@ -91,60 +83,31 @@ public record SelfSignedCertificate(Path dir) {
       DurableFiles.replace(keyFile, key, FileProtection.PRIVATE);
       String certificate = Pem.encode("CERTIFICATE", sign(keys, hosts, now));
       DurableFiles.replace(file(), certificate, FileProtection.READABLE);
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IOException("cannot create a TLS certificate: " + e.getMessage(), e);
     }
     return ServerCertificate.read(file(), keyFile);
   }
 
   private static byte[] sign(KeyPair keys, List<String> hosts, Instant now)
-      throws GeneralSecurityException {
+      throws IOException, OperatorCreationException {
     BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE);
-    byte[] algorithm = Der.sequence(Der.identifier(ECDSA_WITH_SHA256));
     // Unique, because clients look up trusted certificates by name.
-    byte[] text = Der.value(Der.UTF8_STRING, ("Skerry " + serial.toString(16)).getBytes(UTF_8));
-    byte[] name =
-        Der.sequence(Der.value(Der.SET, Der.sequence(Der.identifier(ORGANIZATION), text)));
-    byte[] extensions =
-        Der.sequence(
-            extension(BASIC_CONSTRAINTS),
-            extension(EXTENDED_KEY_USAGE, Der.identifier(SERVER_AUTHENTICATION)),
-            extension(
-                ALTERNATIVE_NAMES,
-                hosts.stream().map(SelfSignedCertificate::generalName).toArray(byte[][]::new)));
-    byte[] content =
-        Der.sequence(
-            Der.value(VERSION_TAG, Der.integer(VERSION_3)),
-            Der.value(Der.INTEGER, serial.toByteArray()),
-            algorithm,
-            name,
-            Der.sequence(time(now.minus(CLOCK_SKEW)), time(now.plus(LIFETIME))),
-            name,
-            keys.getPublic().getEncoded(),
-            Der.value(EXTENSIONS_TAG, extensions));
-    Signature signature = Signature.getInstance("SHA256withECDSA");
-    signature.initSign(keys.getPrivate());
-    signature.update(content);
-    return Der.sequence(
-        content, algorithm, Der.value(Der.BIT_STRING, new byte[1], signature.sign()));
+    var name = new X500Name("O=Skerry " + serial.toString(16));
+    var names = hosts.stream().map(SelfSignedCertificate::generalName).toArray(GeneralName[]::new);
+    var from = Date.from(now.minus(CLOCK_SKEW));
+    var until = Date.from(now.plus(LIFETIME));
+    return new JcaX509v3CertificateBuilder(name, serial, from, until, name, keys.getPublic())
+        .addExtension(Extension.basicConstraints, false, new BasicConstraints(false))
+        .addExtension(
+            Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
+        .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names))
+        .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
+        .getEncoded();
   }
 
-  private static byte[] extension(String identifier, byte[]... elements) {
-    return Der.sequence(
-        Der.identifier(identifier), Der.value(Der.OCTET_STRING, Der.sequence(elements)));
-  }
-
-  private static byte[] generalName(String host) {
-    return host.matches("[0-9.]+|.*:.*")
-        ? Der.value(IP_ADDRESS_TAG, InetAddress.ofLiteral(host).getAddress())
-        : Der.value(DNS_NAME_TAG, host.getBytes(UTF_8));
-  }
-
-  private static byte[] time(Instant instant) {
-    OffsetDateTime utc = instant.atOffset(ZoneOffset.UTC);
-    String text = DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).format(utc);
-    return utc.getYear() < FIRST_GENERALIZED_YEAR
-        ? Der.value(Der.UTC_TIME, text.substring(2).getBytes(UTF_8))
-        : Der.value(Der.GENERALIZED_TIME, text.getBytes(UTF_8));
+  private static GeneralName generalName(String host) {
+    return new GeneralName(
+        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host);
   }
 }

@@ -14,7 +14,6 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
@@ -22,6 +21,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.ssl.X509;
 
@@ -71,7 +72,7 @@ public final class ServerCertificate {
   }
 
   private static PrivateKey keyOf(X509Certificate certificate, Matcher pem)
-      throws GeneralSecurityException {
+      throws GeneralSecurityException, IOException {
     String algorithm = certificate.getPublicKey().getAlgorithm();
     byte[] der = Base64.getMimeDecoder().decode(pem.group(2));
     if (!pem.group(1).isEmpty()) {
@@ -90,13 +91,10 @@ public final class ServerCertificate {
     return key;
   }
 
-  /// Wraps a PKCS #1 or SEC 1 key, as cert-manager writes them. The public key starts with the
-  /// algorithm's identifier, which is shorter than 128 bytes.
-  private static byte[] toPkcs8(byte[] key, X509Certificate certificate) {
-    byte[] publicKey = certificate.getPublicKey().getEncoded();
-    int start = 2 + (publicKey[1] < 0 ? publicKey[1] & 0x7f : 0);
-    byte[] algorithm = Arrays.copyOfRange(publicKey, start, start + 2 + publicKey[start + 1]);
-    return Der.sequence(Der.integer(0), algorithm, Der.value(Der.OCTET_STRING, key));
+  /// Wraps a PKCS #1 or SEC 1 key, as cert-manager writes them.
+  private static byte[] toPkcs8(byte[] key, X509Certificate certificate) throws IOException {
+    var publicKey = SubjectPublicKeyInfo.getInstance(certificate.getPublicKey().getEncoded());
+    return new PrivateKeyInfo(publicKey.getAlgorithm(), key).getEncoded();
   }
 
   /// Returns the end of the certificate's validity.

@@ -59,8 +59,7 @@ class SelfSignedCertificateTest {
     SelfSignedCertificate files = new SelfSignedCertificate(dir);
     var _ = files.obtain(HOSTS, NOW);
     var key = (ECPrivateKey) Pem.privateKey(Files.readString(dir.resolve("key.pem")));
-    byte[] sec1 =
-        Der.sequence(Der.integer(1), Der.value(Der.OCTET_STRING, key.getS().toByteArray()));
+    byte[] sec1 = new org.bouncycastle.asn1.sec.ECPrivateKey(256, key.getS()).getEncoded();
     Path traditional = Files.writeString(dir.resolve("ec"), Pem.encode("EC PRIVATE KEY", sec1));
 
     assertTrue(ServerCertificate.read(files.file(), traditional).covers("s3.test"));
