@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.AccountHistory;
 import io.skerry.metadata.model.account.IdRange;
 import io.skerry.metadata.model.account.LinkedAccount;
@@ -30,7 +29,7 @@ public final class AccountRows {
         .build();
   }
 
-  static Row decode(LinkedAccountRow r) {
+  static LinkedAccount decode(LinkedAccountRow r) {
     return new LinkedAccount(
         r.getId(),
         AccountMessages.keys(r.getKeysList()),
@@ -89,7 +88,7 @@ public final class AccountRows {
     return row.build();
   }
 
-  static Row decode(AccessExchangeRow r) {
+  static AccessExchange decode(AccessExchangeRow r) {
     return new AccessExchange(
         r.getNamespace(),
         r.getLink(),

@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.Activity;
 import io.skerry.proto.stored.ActivityRow;
 import io.skerry.proto.types.CredentialKind;
@@ -20,7 +19,7 @@ final class ActivityRows {
         .build();
   }
 
-  static Row activity(ActivityRow r) {
+  static Activity activity(ActivityRow r) {
     return new Activity(
         r.getHolder(),
         Optional.of(r.getKind()).filter(it -> it != 0).map(CredentialKind::ofNumber),

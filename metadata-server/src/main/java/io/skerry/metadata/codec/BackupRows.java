@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.backup.BackupPins;
 import io.skerry.metadata.model.backup.RetainedChunk;
@@ -49,7 +48,7 @@ final class BackupRows {
         .build();
   }
 
-  static Row backup(BackupRow r) {
+  static Backup backup(BackupRow r) {
     return new Backup(
         r.getId(),
         r.getCreatedAtMillis(),
@@ -60,7 +59,7 @@ final class BackupRows {
         r.getStore());
   }
 
-  static Row pins(BackupPinsRow r) {
+  static BackupPins pins(BackupPinsRow r) {
     return new BackupPins(
         r.getPinsList().stream()
             .map(pin ->
@@ -72,7 +71,7 @@ final class BackupRows {
             .toList());
   }
 
-  static Row retainedChunk(RetainedChunkRow r) {
+  static RetainedChunk retainedChunk(RetainedChunkRow r) {
     return new RetainedChunk(r.getNewestBackup(), new ChunkId(r.getHigh(), r.getLow()));
   }
 }

@@ -2,7 +2,6 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.InlineBytes;
 import io.skerry.metadata.model.chunk.Relocation;
@@ -73,7 +72,7 @@ final class ChunkRows {
         r.getBackup());
   }
 
-  static Row chunk(ChunkRow r) {
+  static Chunk chunk(ChunkRow r) {
     return new Chunk(
         new ChunkId(r.getHigh(), r.getLow()),
         r.getNamespace(),
@@ -114,7 +113,7 @@ final class ChunkRows {
         .build();
   }
 
-  static Row relocation(RelocationRow r) {
+  static Relocation relocation(RelocationRow r) {
     return new Relocation(
         r.getNamespace(),
         r.getRevision(),
@@ -143,7 +142,7 @@ final class ChunkRows {
         .build();
   }
 
-  static Row compactionCandidate(CompactionCandidateRow r) {
+  static CompactionCandidate compactionCandidate(CompactionCandidateRow r) {
     return new CompactionCandidate(
         r.getNamespace(),
         new InodeId(r.getInode()),
@@ -153,7 +152,7 @@ final class ChunkRows {
         r.getLastAddedAtMillis());
   }
 
-  static Row inlineBytes(InlineBytesRow r) {
+  static InlineBytes inlineBytes(InlineBytesRow r) {
     return new InlineBytes(new ChunkId(r.getHigh(), r.getLow()), r.getCiphertext().toByteArray());
   }
 }

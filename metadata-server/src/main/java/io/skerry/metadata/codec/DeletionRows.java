@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.proto.stored.DeletedAccountRow;
@@ -28,11 +27,11 @@ final class DeletionRows {
         .build();
   }
 
-  static Row decode(DeletedNamespaceRow r) {
+  static DeletedNamespace decode(DeletedNamespaceRow r) {
     return new DeletedNamespace(r.getId(), r.getName(), r.getLastObjectId());
   }
 
-  static Row decode(DeletedAccountRow r) {
+  static DeletedAccount decode(DeletedAccountRow r) {
     return new DeletedAccount(r.getGroup(), r.getId(), r.getName(), r.getRevokedAtMillis());
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.feed.Author;
 import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.feed.FeedTimeline;
@@ -39,7 +38,7 @@ final class FeedRows {
         .build();
   }
 
-  static Row linkName(LinkNameRow r) {
+  static LinkName linkName(LinkNameRow r) {
     return new LinkName(
         r.getNamespace(),
         new InodeId(r.getInode()),
@@ -61,7 +60,7 @@ final class FeedRows {
         .build();
   }
 
-  static Row trashed(TrashedInodeRow r) {
+  static TrashedInode trashed(TrashedInodeRow r) {
     return new TrashedInode(
         r.getNamespace(),
         r.getNumber(),
@@ -82,7 +81,7 @@ final class FeedRows {
         .build();
   }
 
-  static Row timeline(FeedTimelineRow r) {
+  static FeedTimeline timeline(FeedTimelineRow r) {
     return new FeedTimeline(r.getNamespace(), r.getId(), r.getLastSequence());
   }
 
@@ -157,7 +156,7 @@ final class FeedRows {
   }
 
   /// @throws IllegalArgumentException if a field has an invalid value
-  static Row batch(FeedBatchRow r) {
+  static FeedBatch batch(FeedBatchRow r) {
     List<FeedBatch.Directory> directories =
         r.getDirectoriesList().stream().map(FeedRows::directory).toList();
     List<Author> authors = r.getAuthorsList().stream().map(FeedRows::author).toList();

@@ -72,7 +72,7 @@ final class HistoryRows {
 
   static MessageLite message(DeletedDirectory r) {
     return DeletedDirectoryRow.newBuilder()
-        .setLast((InodeRow) RowEncoder.message(r.last()))
+        .setLast((InodeRow) RowFormat.message(r.last()))
         .setVersionsPending(r.versionsPending())
         .build();
   }
@@ -117,7 +117,7 @@ final class HistoryRows {
 
   static MessageLite message(HistoryRow r) {
     HistoryEntryRow.Builder row = entry(r.original(), r.generation());
-    r.value().ifPresent(value -> row.setBody(RowEncoder.message(value).toByteString()));
+    r.value().ifPresent(value -> row.setBody(RowFormat.message(value).toByteString()));
     return row.build();
   }
 
@@ -136,7 +136,7 @@ final class HistoryRows {
     return UnsafeByteOperations.unsafeWrap(key.bytes());
   }
 
-  static Row snapshot(SnapshotRow r) {
+  static Snapshot snapshot(SnapshotRow r) {
     return new Snapshot(
         r.getNamespace(),
         r.getGeneration(),
@@ -161,7 +161,7 @@ final class HistoryRows {
     return new VersionName(new InodeId(r.getDirectory()), new Name(r.getName()));
   }
 
-  static Row successor(SuccessorRow r) {
+  static Successor successor(SuccessorRow r) {
     return new Successor(
         r.getNamespace(),
         decodeName(r.getOrigin()),
@@ -175,17 +175,17 @@ final class HistoryRows {
         r.getIndex());
   }
 
-  static Row directory(DeletedDirectoryRow r) {
-    Inode last = RowDecoder.inode(r.getLast());
+  static DeletedDirectory directory(DeletedDirectoryRow r) {
+    Inode last = FileRows.inode(r.getLast());
     return new DeletedDirectory(last, r.getVersionsPending());
   }
 
-  static Row dentry(DeletedDentryRow r) {
+  static DeletedDentry dentry(DeletedDentryRow r) {
     return new DeletedDentry(
         r.getNamespace(), r.getParent(), new Name(r.getName()), new InodeId(r.getChild()));
   }
 
-  static Row version(FileVersionRow r) {
+  static FileVersion version(FileVersionRow r) {
     return new FileVersion(
         r.getNamespace(),
         new InodeId(r.getInode()),
@@ -198,25 +198,25 @@ final class HistoryRows {
         new FileVersion.Charge(r.getChargedBytes(), r.getChargedQuotasList()));
   }
 
-  static Row index(RestorePointIndexRow r) {
+  static RestorePointIndex index(RestorePointIndexRow r) {
     return new RestorePointIndex(
         new RowKey<>(Table.RESTORE_POINT_INDEX, r.getKey().toByteArray()),
         new RowKey<>(Table.ofNumber(r.getTargetTable()), r.getTargetKey().toByteArray()));
   }
 
-  static Row index(HistoryEntryRow r) {
+  static HistoryIndex index(HistoryEntryRow r) {
     return new HistoryIndex(original(r), r.getGeneration());
   }
 
-  static Row deleted(DeletedRestorePointRow r) {
+  static DeletedRestorePoint deleted(DeletedRestorePointRow r) {
     return new DeletedRestorePoint(r.getNamespace(), r.getGeneration());
   }
 
-  static Row history(HistoryEntryRow r) throws InvalidProtocolBufferException {
+  static HistoryRow history(HistoryEntryRow r) throws InvalidProtocolBufferException {
     if (!r.hasBody()) {
       return new HistoryRow(original(r), r.getGeneration(), Optional.empty());
     }
-    Row value = RowDecoder.row(table(r), ByteBuffer.wrap(r.getBody().toByteArray()));
+    Row value = RowFormat.row(table(r), ByteBuffer.wrap(r.getBody().toByteArray()));
     return new HistoryRow(value.key(), r.getGeneration(), Optional.of(value));
   }
 
@@ -241,7 +241,7 @@ final class HistoryRows {
         .setGid(r.ownership().gid())
         .setMode(r.ownership().mode())
         .setModeOrigin(r.ownership().origin().number())
-        .addAllAcl(r.acl().stream().map(RowEncoder::aclEntry).toList())
+        .addAllAcl(r.acl().stream().map(FileRows::aclEntry).toList())
         .build();
   }
 
@@ -249,6 +249,6 @@ final class HistoryRows {
     return new AccessControl(
         new Inode.Ownership(
             r.getUid(), r.getGid(), r.getMode(), ModeOrigin.ofNumber(r.getModeOrigin())),
-        r.getAclList().stream().map(RowDecoder::aclEntry).toList());
+        r.getAclList().stream().map(FileRows::aclEntry).toList());
   }
 }

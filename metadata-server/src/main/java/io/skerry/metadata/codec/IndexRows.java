@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.chunk.DerivedRow;
 import io.skerry.metadata.model.chunk.ErasureIndex;
 import io.skerry.metadata.model.chunk.MemberBacklog;
@@ -125,7 +124,7 @@ final class IndexRows {
         .build();
   }
 
-  static Row row(TierIndexRow r) {
+  static DerivedRow row(TierIndexRow r) {
     return new TierIndex(
         r.getNamespace(),
         new Tier(r.getLocal(), r.getStoresList()),
@@ -134,23 +133,23 @@ final class IndexRows {
         r.getLength());
   }
 
-  static Row row(TierTotalRow r) {
+  static DerivedRow row(TierTotalRow r) {
     return new TierTotal(
         r.getNamespace(), new Tier(r.getLocal(), r.getStoresList()), r.getChunks(), r.getBytes());
   }
 
-  static Row row(PackedChunkRow r) {
+  static DerivedRow row(PackedChunkRow r) {
     return new PackedChunk(
         new ChunkId(r.getPackHigh(), r.getPackLow()),
         new ChunkId(r.getHigh(), r.getLow()),
         r.getBytes());
   }
 
-  static Row row(PackUsageRow r) {
+  static DerivedRow row(PackUsageRow r) {
     return new PackUsage(new ChunkId(r.getHigh(), r.getLow()), r.getBytes());
   }
 
-  static Row row(PlacedChunkRow r) {
+  static DerivedRow row(PlacedChunkRow r) {
     return new PlacedChunk(
         r.getPg(),
         new ChunkId(r.getHigh(), r.getLow()),
@@ -160,24 +159,24 @@ final class IndexRows {
         r.getStoredBytes());
   }
 
-  static Row row(PlacementGroupTotalRow r) {
+  static DerivedRow row(PlacementGroupTotalRow r) {
     return new PlacementGroupTotal(
         r.getPg(),
         new ChunkDigest(r.getChunks(), r.getDigestHigh(), r.getDigestLow()),
         r.getBytes());
   }
 
-  static Row row(PendingDeletionRow r) {
+  static DerivedRow row(PendingDeletionRow r) {
     return new PendingDeletion(
         r.getNode(), r.getPg(), new ChunkId(r.getHigh(), r.getLow()), r.getNotBeforeMillis());
   }
 
-  static Row row(MemberBacklogRow r) {
+  static DerivedRow row(MemberBacklogRow r) {
     return new MemberBacklog(
         r.getNode(), r.getPg(), r.getMissing(), r.getCorrupt(), r.getDeletions());
   }
 
-  static Row row(ErasureIndexRow r) {
+  static DerivedRow row(ErasureIndexRow r) {
     return new ErasureIndex(
         ErasureIndex.Stage.ofNumber(r.getStage()),
         r.getNamespace(),

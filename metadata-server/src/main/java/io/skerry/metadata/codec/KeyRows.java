@@ -2,7 +2,6 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.model.keys.MacRotation;
@@ -83,7 +82,7 @@ final class KeyRows {
         .build();
   }
 
-  static Row fileKey(FileKeyRow r) {
+  static FileKey fileKey(FileKeyRow r) {
     return new FileKey(
         r.getNamespace(),
         r.getId(),
@@ -93,7 +92,7 @@ final class KeyRows {
         r.getPrevious());
   }
 
-  static Row reencryption(ReencryptionRow r) {
+  static Reencryption reencryption(ReencryptionRow r) {
     return new Reencryption(
         r.getNamespace(),
         r.getLastOldKey(),
@@ -105,12 +104,12 @@ final class KeyRows {
         r.getLastBackup());
   }
 
-  static Row pendingReencryption(PendingReencryptionRow r) {
+  static PendingReencryption pendingReencryption(PendingReencryptionRow r) {
     return new PendingReencryption(
         r.getNamespace(), new InodeId(r.getInode()), r.getOffset(), r.getFailure());
   }
 
-  static Row macRotation(MacRotationRow r) {
+  static MacRotation macRotation(MacRotationRow r) {
     return new MacRotation(
         MacRotation.Phase.ofNumber(r.getPhase()),
         r.getSinceMillis(),
@@ -118,11 +117,11 @@ final class KeyRows {
         r.getSuccessionProofsList());
   }
 
-  static Row retiredKey(RetiredKeyRow r) {
+  static RetiredKey retiredKey(RetiredKeyRow r) {
     return new RetiredKey(r.getNamespace(), r.getVersion(), r.getWrapped().toByteArray());
   }
 
-  static Row masterKey(ActiveMasterKeyRow r) {
+  static ActiveMasterKey masterKey(ActiveMasterKeyRow r) {
     return new ActiveMasterKey(r.getVersion(), r.getName(), r.getSinceMillis());
   }
 }

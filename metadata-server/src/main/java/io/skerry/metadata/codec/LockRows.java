@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.model.session.LockFence;
 import io.skerry.proto.stored.LockFenceRow;
@@ -39,7 +38,7 @@ final class LockRows {
   }
 
   /// @throws IllegalArgumentException if a field has an invalid value
-  static Row lock(LockRow r) {
+  static Lock lock(LockRow r) {
     return new Lock(
         r.getNamespace(),
         new InodeId(r.getInode()),
@@ -51,7 +50,7 @@ final class LockRows {
         r.getPid());
   }
 
-  static Row fence(LockFenceRow r) {
+  static LockFence fence(LockFenceRow r) {
     return new LockFence(
         r.getSession(), r.getNumber(), r.getNamespace(), new InodeId(r.getInode()), r.getLocks());
   }

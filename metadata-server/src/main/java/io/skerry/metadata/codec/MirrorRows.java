@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.proto.stored.MirrorRow;
 import io.skerry.proto.wire.MirrorMessages;
@@ -33,7 +32,7 @@ final class MirrorRows {
     return row.build();
   }
 
-  static Row link(MirrorRow r) {
+  static Mirror link(MirrorRow r) {
     return new Mirror(
         r.getNamespace(),
         r.getSlot(),

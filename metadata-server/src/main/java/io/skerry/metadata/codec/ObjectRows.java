@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.file.ObjectVersion;
 import io.skerry.metadata.model.history.VersionName;
@@ -85,7 +84,7 @@ final class ObjectRows {
         .build();
   }
 
-  static Row marker(DeleteMarkerRow r) {
+  static DeleteMarker marker(DeleteMarkerRow r) {
     return new DeleteMarker(
         r.getNamespace(),
         new VersionName(new InodeId(r.getDirectory()), new Name(r.getName())),
@@ -118,7 +117,7 @@ final class ObjectRows {
         .build();
   }
 
-  static Row upload(MultipartUploadRow r) {
+  static MultipartUpload upload(MultipartUploadRow r) {
     return new MultipartUpload(
         new MultipartUpload.Id(
             r.getNamespace(), new InodeId(r.getBucket()), r.getObjectKey(), r.getNumber()),
@@ -148,7 +147,7 @@ final class ObjectRows {
         .build();
   }
 
-  static Row part(UploadPartRow r) {
+  static UploadPart part(UploadPartRow r) {
     return new UploadPart(
         r.getNamespace(), r.getUpload(), r.getNumber(), new InodeId(r.getInode()));
   }

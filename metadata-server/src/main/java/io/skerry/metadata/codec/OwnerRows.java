@@ -2,7 +2,6 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.account.MentionScan;
@@ -26,7 +25,7 @@ final class OwnerRows {
         .build();
   }
 
-  static Row mentionedId(MentionedIdRow r) {
+  static MentionedId mentionedId(MentionedIdRow r) {
     return new MentionedId(r.getNamespace(), r.getGroup(), r.getId());
   }
 
@@ -37,7 +36,7 @@ final class OwnerRows {
     return row.build();
   }
 
-  static Row mentionScan(MentionScanRow r) {
+  static MentionScan mentionScan(MentionScanRow r) {
     return new MentionScan(
         r.getTable() == 0
             ? Optional.empty()
@@ -56,7 +55,7 @@ final class OwnerRows {
         .build();
   }
 
-  static Row bucketName(BucketNameRow r) {
+  static BucketName bucketName(BucketNameRow r) {
     return new BucketName(
         r.getNamespace(),
         new Name(r.getName()),

@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.mirror.Handovers;
 import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.mirror.SiteName;
@@ -38,7 +37,7 @@ final class PartnerRows {
     return SiteNameRow.newBuilder().setName(r.name()).build();
   }
 
-  static Row partner(MirrorPartnerRow r) {
+  static MirrorPartner partner(MirrorPartnerRow r) {
     return new MirrorPartner(
         r.getNamespace(),
         r.getLinkId(),
@@ -50,7 +49,7 @@ final class PartnerRows {
         r.getPairedMillis());
   }
 
-  static Row handovers(HandoversRow r) {
+  static Handovers handovers(HandoversRow r) {
     return new Handovers(r.getNamespace(), PartnerMessages.handovers(r.getHandoversList()));
   }
 }

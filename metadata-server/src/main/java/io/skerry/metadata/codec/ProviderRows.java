@@ -2,7 +2,6 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
@@ -27,7 +26,7 @@ final class ProviderRows {
         .build();
   }
 
-  static Row provider(IdentityProviderRow r) {
+  static IdentityProvider provider(IdentityProviderRow r) {
     return new IdentityProvider(
         ProviderMessages.settings(r.getSettings()),
         new WrappedKey(r.getKeyVersion(), r.getKey().toByteArray()),
@@ -60,7 +59,7 @@ final class ProviderRows {
         .build();
   }
 
-  static Row imported(ImportedProviderAccountRow r) {
+  static ImportedProviderAccount imported(ImportedProviderAccountRow r) {
     return new ImportedProviderAccount(
         r.getUser(),
         new ProviderAccount.Person(r.getIssuer(), r.getSubject()),
@@ -69,7 +68,7 @@ final class ProviderRows {
         r.getValidUntilMillis());
   }
 
-  static Row account(ProviderAccountRow r) {
+  static ProviderAccount account(ProviderAccountRow r) {
     return new ProviderAccount(
         new ProviderAccount.Person(r.getIssuer(), r.getSubject()),
         r.getUser(),

@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.QuotaScan;
@@ -49,19 +48,19 @@ final class QuotaRows {
         .build();
   }
 
-  static Row reserved(ReservedBytesRow r) {
+  static ReservedBytes reserved(ReservedBytesRow r) {
     return new ReservedBytes(
         r.getNamespace(), r.getScope(), r.getSession(), r.getBytes(), r.getGrowth());
   }
 
-  static Row quotaScan(QuotaScanRow r) {
+  static QuotaScan quotaScan(QuotaScanRow r) {
     return new QuotaScan(
         r.getNamespace(),
         new InodeId(r.getDirectory()),
         Optional.of(r.getAfter()).filter(name -> !name.isEmpty()).map(Name::new));
   }
 
-  static Row quota(DirectoryQuotaRow r) {
+  static DirectoryQuota quota(DirectoryQuotaRow r) {
     return new DirectoryQuota(
         r.getNamespace(),
         new InodeId(r.getDirectory()),

@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.rollback.LogGap;
 import io.skerry.metadata.model.rollback.PartnerToken;
 import io.skerry.metadata.model.rollback.RecentRevocations;
@@ -36,7 +35,7 @@ public final class RollbackRows {
         .build();
   }
 
-  static Row timeline(TimelineRow r) {
+  static Timeline timeline(TimelineRow r) {
     return new Timeline(
         r.getId(), r.getLastIndex(), r.getLastChunk(), r.getSkippedThrough(), r.getEndedMillis());
   }
@@ -65,7 +64,7 @@ public final class RollbackRows {
         gap.position().timeline(), gap.position().sequence(), true, gap.reason(), GAP);
   }
 
-  static Row rollback(RollbackRow r) {
+  static Rollback rollback(RollbackRow r) {
     List<RevocationEntry> lost = revocations(r.getLostList());
     return new Rollback(
         r.getDetectedMillis(),
@@ -83,7 +82,7 @@ public final class RollbackRows {
     return PartnerTokenRow.newBuilder().setIdentity(r.identity()).setToken(r.token()).build();
   }
 
-  static Row partnerToken(PartnerTokenRow r) {
+  static PartnerToken partnerToken(PartnerTokenRow r) {
     return new PartnerToken(r.getIdentity(), r.getToken());
   }
 

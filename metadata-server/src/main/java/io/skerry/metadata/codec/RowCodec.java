@@ -20,7 +20,7 @@ public final class RowCodec {
 
   /// Returns the body of a row.
   public static byte[] encode(Row row) {
-    MessageLite message = RowEncoder.message(row);
+    MessageLite message = RowFormat.message(row);
     return message.toByteArray();
   }
 
@@ -78,7 +78,7 @@ public final class RowCodec {
 
   private static Row decode(Table table, ByteBuffer body) {
     try {
-      return RowDecoder.row(table, body);
+      return RowFormat.row(table, body);
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw new CodecException("row of " + table + " cannot be decoded: " + e.getMessage(), e);
     }

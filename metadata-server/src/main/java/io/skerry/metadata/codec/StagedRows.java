@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.proto.stored.StagedInodeRow;
 import io.skerry.proto.types.InodeId;
@@ -27,7 +26,7 @@ final class StagedRows {
         .build();
   }
 
-  static Row staged(StagedInodeRow r) {
+  static StagedInode staged(StagedInodeRow r) {
     return new StagedInode(
         new StagedInode.Destination(
             r.getNamespace(), new InodeId(r.getDirectory()), r.getUid(), new Name(r.getName())),

@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.chunk.StoredCopy;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.model.store.Pack;
@@ -53,7 +52,7 @@ final class StoreRows {
         .build();
   }
 
-  static Row store(ExternalStoreRow r) {
+  static ExternalStore store(ExternalStoreRow r) {
     return new ExternalStore(
         r.getId(),
         r.getName(),
@@ -64,7 +63,7 @@ final class StoreRows {
         r.getRemoved());
   }
 
-  static Row pack(PackRow r) {
+  static Pack pack(PackRow r) {
     return new Pack(
         new ChunkId(r.getHigh(), r.getLow()),
         r.getStore(),

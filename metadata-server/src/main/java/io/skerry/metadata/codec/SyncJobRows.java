@@ -1,7 +1,6 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.proto.stored.SyncJobRow;
 import io.skerry.proto.types.SyncJobStatus;
@@ -35,7 +34,7 @@ final class SyncJobRows {
     return row.build();
   }
 
-  static Row job(SyncJobRow r) {
+  static SyncJob job(SyncJobRow r) {
     return new SyncJob(
         r.getUser(),
         new SyncJobStatus(

@@ -2,7 +2,6 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialOrigin;
 import io.skerry.metadata.model.account.CredentialTerms;
@@ -10,6 +9,7 @@ import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.account.RevocationHistory;
 import io.skerry.metadata.model.account.RevokedCredential;
 import io.skerry.metadata.model.cluster.MirrorGrant;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.proto.stored.CredentialRow;
@@ -163,7 +163,8 @@ final class TokenRows {
     return new CredentialTerms(r.getNote(), scope, r.getCreatedBy(), origin);
   }
 
-  static Row credential(CredentialRow r, Role role) {
+  static Credential credential(CredentialRow r) {
+    Role role = role(r.getRole());
     byte[] secret = r.getSecret().toByteArray();
     Credential.Detail detail =
         switch (CredentialKind.ofNumber(r.getKind())) {
@@ -225,7 +226,7 @@ final class TokenRows {
     return row.build();
   }
 
-  static Row history(RevocationHistoryRow r) {
+  static RevocationHistory history(RevocationHistoryRow r) {
     return new RevocationHistory(
         r.getUser(),
         IntStream.range(0, r.getIdsCount())
@@ -233,16 +234,36 @@ final class TokenRows {
             .toList());
   }
 
-  static Row revoked(RevokedCredentialRow r) {
+  static RevokedCredential revoked(RevokedCredentialRow r) {
     return new RevokedCredential(r.getAtMillis(), r.getId(), r.getUntilMillis());
   }
 
-  static Row issued(IssuedCredentialRow r) {
+  static IssuedCredential issued(IssuedCredentialRow r) {
     return new IssuedCredential(
         r.getPrincipal(),
         IssuedCredential.Kind.ofNumber(r.getKind()),
         r.getId(),
         r.getSource(),
         r.getCaVersion());
+  }
+
+  static Token token(TokenRow r) {
+    return new Token(
+        r.getHash().toByteArray(),
+        role(r.getRole()),
+        r.getName(),
+        new Node.Location(r.getSite(), r.getRack()),
+        r.getExpiresAtMillis(),
+        r.getUsedBy().isEmpty()
+            ? Optional.empty()
+            : Optional.of(new Token.Use(r.getUsedBy().toByteArray(), r.getUsedAtMillis())),
+        r.getMacVersion(),
+        terms(r.getTerms()),
+        grant(r));
+  }
+
+  static Role role(int number) {
+    return Role.ofNumber(number)
+        .orElseThrow(() -> new IllegalArgumentException("unknown role " + number));
   }
 }

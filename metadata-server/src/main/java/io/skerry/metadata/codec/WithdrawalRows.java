@@ -2,7 +2,6 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.account.IdRange;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.withdrawal.AccessFact;
@@ -127,13 +126,13 @@ public final class WithdrawalRows {
     return new WithdrawalPosition(r.getTimeline(), r.getSequence());
   }
 
-  static Row index(WithdrawalIndexRow r) {
+  static WithdrawalIndex index(WithdrawalIndexRow r) {
     var kind = AccessFact.Kind.ofNumber(r.getKind());
     return new WithdrawalIndex(
         new AccessFact.Subject(kind, List.copyOf(r.getNamesList())), r.getSequence());
   }
 
-  static Row mark(WithdrawalMarkRow r) {
+  static WithdrawalMark mark(WithdrawalMarkRow r) {
     return new WithdrawalMark(r.getName(), position(r.getPosition()));
   }
 

@@ -2,7 +2,6 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.session.UsedInodes;
 import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.model.session.WriteDelegations;
@@ -39,7 +38,7 @@ final class WriteDelegationRows {
         .build();
   }
 
-  static Row delegations(WriteDelegationsRow r) {
+  static WriteDelegations delegations(WriteDelegationsRow r) {
     return new WriteDelegations(
         r.getNamespace(), r.getHeldList().stream().map(WriteDelegationRows::delegation).toList());
   }
@@ -55,7 +54,7 @@ final class WriteDelegationRows {
         r.getAncestorsList());
   }
 
-  static Row usedInodes(UsedInodesRow r) {
+  static UsedInodes usedInodes(UsedInodesRow r) {
     return new UsedInodes(
         r.getNamespace(),
         r.getDelegation(),
