@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Binds the methods of a gRPC service to their handlers. Unary handlers run through [Responses],
@@ -45,6 +46,12 @@ public final class ServiceBuilder {
   public <Q, R> ServiceBuilder stream(
       MethodDescriptor<Q, R> method, ServerCalls.BidiStreamingMethod<Q, R> handler) {
     return bind(method, ServerCalls.asyncBidiStreamingCall(handler));
+  }
+
+  /// Lets a class that handles some of the service's methods bind them.
+  public ServiceBuilder include(Consumer<ServiceBuilder> part) {
+    part.accept(this);
+    return this;
   }
 
   private <Q, R> ServiceBuilder bind(

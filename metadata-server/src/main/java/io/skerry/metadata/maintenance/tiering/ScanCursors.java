@@ -40,10 +40,6 @@ final class ScanCursors {
     positions.remove(idOf(range));
   }
 
-  void restartAll() {
-    positions.clear();
-  }
-
   private static RowKey<?> idOf(RowRange<?> range) {
     return new RowKey<>(range.table(), range.prefix());
   }

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -19,6 +20,7 @@ import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CaInfo;
 import io.skerry.proto.rpc.IssuedCredentialsInfo;
+import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.RetireCaRequest;
 import io.skerry.proto.rpc.RotateCaRequest;
 import io.skerry.proto.types.ErrorCode;
@@ -59,6 +61,12 @@ final class CaCalls {
     this.mutations = shared.mutations();
     this.keys = shared.keys();
     this.heartbeats = heartbeats;
+  }
+
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(KeyServiceGrpc.getRotateCaMethod(), this::rotate)
+        .unary(KeyServiceGrpc.getRetireCaMethod(), this::retire);
   }
 
   synchronized CaInfo rotate(RotateCaRequest request) {
@@ -105,7 +113,7 @@ final class CaCalls {
     }
   }
 
-  CaInfo retire(RetireCaRequest request) {
+  private CaInfo retire(RetireCaRequest request) {
     return Audit.recordChange(
         request.getForce() ? "RetireCa force" : "RetireCa",
         () -> {

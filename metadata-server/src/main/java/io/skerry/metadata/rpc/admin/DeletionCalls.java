@@ -12,12 +12,14 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.DeleteGroupRequest;
 import io.skerry.proto.rpc.DeleteNamespaceReply;
 import io.skerry.proto.rpc.DeleteNamespaceRequest;
@@ -47,7 +49,15 @@ final class DeletionCalls {
     this.mutations = shared.mutations();
   }
 
-  InspectNamespaceReply inspectNamespace(InspectNamespaceRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(ClusterServiceGrpc.getInspectNamespaceMethod(), this::inspectNamespace)
+        .unary(ClusterServiceGrpc.getDeleteNamespaceMethod(), this::deleteNamespace)
+        .unary(ClusterServiceGrpc.getDeleteUserMethod(), this::deleteUser)
+        .unary(ClusterServiceGrpc.getDeleteGroupMethod(), this::deleteGroup);
+  }
+
+  private InspectNamespaceReply inspectNamespace(InspectNamespaceRequest request) {
     resolver.authorization().requireAdmin();
     var _ = resolver.linearizableSnapshot(); // the name may have been reused
     RequestResolver.Location location = resolver.locate(request.getNamespace());
@@ -67,7 +77,7 @@ final class DeletionCalls {
   }
 
   /// Responds once the name is free.
-  DeleteNamespaceReply deleteNamespace(DeleteNamespaceRequest request) {
+  private DeleteNamespaceReply deleteNamespace(DeleteNamespaceRequest request) {
     Caller caller = resolver.authorization().requireAdmin();
     int id = request.getNamespaceId();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
@@ -100,7 +110,7 @@ final class DeletionCalls {
     }
   }
 
-  MutationReply deleteUser(DeleteUserRequest request) {
+  private MutationReply deleteUser(DeleteUserRequest request) {
     String name = RequestMapper.name(request.getName()).value();
     return submit(
         "DeleteUser " + name,
@@ -108,7 +118,7 @@ final class DeletionCalls {
         caller -> new DeleteUser(mutations.nowMillis(), caller, name));
   }
 
-  MutationReply deleteGroup(DeleteGroupRequest request) {
+  private MutationReply deleteGroup(DeleteGroupRequest request) {
     String name = RequestMapper.name(request.getName()).value();
     return submit(
         "DeleteGroup " + name + (request.getRemoveMembers() ? " remove-members" : ""),

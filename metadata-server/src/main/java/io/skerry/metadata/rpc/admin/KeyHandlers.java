@@ -55,17 +55,13 @@ public final class KeyHandlers implements BindableService {
   public ServerServiceDefinition bindService() {
     return new ServiceBuilder(KeyServiceGrpc.getServiceDescriptor())
         .unary(KeyServiceGrpc.getDescribeCaMethod(), _ -> ca.describe())
-        .unary(KeyServiceGrpc.getRotateCaMethod(), ca::rotate)
-        .unary(KeyServiceGrpc.getRetireCaMethod(), ca::retire)
+        .include(ca::bindTo)
         .unary(KeyServiceGrpc.getListKeysMethod(), _ -> listKeys())
         .unary(KeyServiceGrpc.getRotateMasterKeyMethod(), master::rotate)
-        .unary(KeyServiceGrpc.getRotateMacSecretMethod(), mac::rotate)
-        .unary(KeyServiceGrpc.getRetireMacSecretMethod(), mac::retire)
+        .include(mac::bindTo)
         .unary(KeyServiceGrpc.getRotateNamespaceKeyMethod(), this::rotateNamespaceKey)
         .unary(KeyServiceGrpc.getEraseNamespaceKeysMethod(), this::eraseNamespaceKeys)
-        .unary(KeyServiceGrpc.getStartReencryptionMethod(), reencryption::start)
-        .unary(KeyServiceGrpc.getGetReencryptionMethod(), reencryption::get)
-        .unary(KeyServiceGrpc.getListOldKeyUsageMethod(), reencryption::listUsage)
+        .include(reencryption::bindTo)
         .build();
   }
 

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.command.mirror.CreateLaterMirror;
+import io.skerry.metadata.command.mirror.CreateMirror;
 import io.skerry.metadata.command.mirror.LaterNamespaces;
 import io.skerry.metadata.command.mirror.MirrorAccess;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -14,6 +15,8 @@ import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.admin.MirrorSides.Side;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -27,6 +30,8 @@ import io.skerry.proto.rpc.CreateLaterTokenReply;
 import io.skerry.proto.rpc.CreateLaterTokenRequest;
 import io.skerry.proto.rpc.GetMirrorRequest;
 import io.skerry.proto.rpc.ListLaterNamespacesReply;
+import io.skerry.proto.rpc.MirrorInfo;
+import io.skerry.proto.rpc.MirrorServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorConfig;
 import io.skerry.proto.types.Role;
@@ -38,16 +43,25 @@ final class LaterNamespaceCalls {
   private final HandlerDependencies shared;
   private final RequestResolver resolver;
   private final GroupCalls calls;
+  private final MirrorSides sides;
   private final JoinTokenIssuer tokens;
 
   LaterNamespaceCalls(HandlerDependencies shared, AdvertisedServers servers) {
     this.shared = shared;
     this.resolver = shared.resolver();
     this.calls = shared.calls();
+    this.sides = new MirrorSides(shared);
     this.tokens = new JoinTokenIssuer(shared, servers);
   }
 
-  ListLaterNamespacesReply list(GetMirrorRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(MirrorServiceGrpc.getListLaterNamespacesMethod(), this::list)
+        .unary(MirrorServiceGrpc.getCreateLaterTokenMethod(), this::createToken)
+        .unary(MirrorServiceGrpc.getCreateLaterMirrorMethod(), this::createMirror);
+  }
+
+  private ListLaterNamespacesReply list(GetMirrorRequest request) {
     LaterNamespaces later = ofCaller(request.getLinkId());
     RootGroupSnapshot rows = resolver.snapshot();
     long incarnation = rows.cluster().orElseThrow(RpcException::bootstrapping).incarnation();
@@ -63,7 +77,7 @@ final class LaterNamespaceCalls {
   }
 
   /// Creates the namespace too, if it is missing at a side that receives files.
-  CreateLaterTokenReply createToken(CreateLaterTokenRequest request) {
+  private CreateLaterTokenReply createToken(CreateLaterTokenRequest request) {
     GroupReplica root = resolver.root();
     LaterNamespaces later = ofCaller(request.getSponsor().getLinkId());
     String name = request.getNamespace();
@@ -90,8 +104,18 @@ final class LaterNamespaceCalls {
     return CreateLaterTokenReply.newBuilder().setToken(token).build();
   }
 
+  private MirrorInfo createMirror(CreateLaterMirrorRequest request) {
+    Side side = sides.resolve(request.getLink());
+    CreateLaterMirror command = creation(side.access(), request);
+    CreateMirror row = command.creation(resolver.locate(side.request().getNamespace()).namespace());
+    sides.requireUniqueInOtherGroups(side, row);
+    return Audit.recordChange(
+        "CreateLaterMirror " + side.describe() + MirrorSides.describe(row.config()),
+        () -> sides.apply(side, command));
+  }
+
   /// Returns the command with which the identity of a token from [#createToken] gets its link.
-  CreateLaterMirror creation(MirrorAccess access, CreateLaterMirrorRequest request) {
+  private CreateLaterMirror creation(MirrorAccess access, CreateLaterMirrorRequest request) {
     long nowMillis = shared.mutations().nowMillis();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
     MirrorGrant grant =

@@ -10,6 +10,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -17,6 +18,7 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.MacSecretInfo;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RetireMacSecretRequest;
@@ -31,6 +33,12 @@ record MacSecretCalls(
 
   MacSecretCalls(HandlerDependencies shared) {
     this(shared.resolver(), shared.calls(), shared.mutations(), shared.keys());
+  }
+
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(KeyServiceGrpc.getRotateMacSecretMethod(), this::rotate)
+        .unary(KeyServiceGrpc.getRetireMacSecretMethod(), this::retire);
   }
 
   MacSecretInfo rotate(RotateMacSecretRequest request) {
@@ -55,7 +63,7 @@ record MacSecretCalls(
     return submit("RotateMacSecret", caller, request.getId(), command);
   }
 
-  MacSecretInfo retire(RetireMacSecretRequest request) {
+  private MacSecretInfo retire(RetireMacSecretRequest request) {
     Caller caller = resolver.authorization().requireAdmin();
     ClientCommand command =
         new ShortenMacOverlap(caller, request.getForce() ? 0 : minOverlapMillis());

@@ -6,7 +6,6 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.mirror.AcquireMirror;
 import io.skerry.metadata.command.mirror.CopySnapshots;
-import io.skerry.metadata.command.mirror.CreateLaterMirror;
 import io.skerry.metadata.command.mirror.CreateMirror;
 import io.skerry.metadata.command.mirror.CreateMirrorSnapshot;
 import io.skerry.metadata.command.mirror.DeleteMirror;
@@ -18,15 +17,13 @@ import io.skerry.metadata.command.mirror.UpdateMirror;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.mirror.AccessExchange;
 import io.skerry.metadata.model.mirror.Mirror;
-import io.skerry.metadata.model.mirror.MirrorPartner;
-import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.admin.MirrorSides.Side;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -34,14 +31,11 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.auth.Statements;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.state.RejectedException;
-import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.mirror.MirrorConfigInfo;
 import io.skerry.proto.mirror.RecoveryPointInfo;
 import io.skerry.proto.mirror.StatementBody;
 import io.skerry.proto.rpc.AcquireMirrorRequest;
 import io.skerry.proto.rpc.CopyMirrorSnapshotsRequest;
-import io.skerry.proto.rpc.CreateLaterMirrorRequest;
 import io.skerry.proto.rpc.CreateMirrorRequest;
 import io.skerry.proto.rpc.GetMirrorRequest;
 import io.skerry.proto.rpc.ListMirrorsReply;
@@ -75,10 +69,12 @@ public final class MirrorHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
+  private final MirrorSides sides;
   private final LaterNamespaceCalls later;
 
   public MirrorHandlers(HandlerDependencies shared, AdvertisedServers servers) {
     this.later = new LaterNamespaceCalls(shared, servers);
+    this.sides = new MirrorSides(shared);
     this.statements = new Statements(shared);
     this.resolver = shared.resolver();
     this.calls = shared.calls();
@@ -98,16 +94,14 @@ public final class MirrorHandlers implements BindableService {
         .unary(MirrorServiceGrpc.getCopyMirrorSnapshotsMethod(), this::copySnapshots)
         .unary(MirrorServiceGrpc.getReportMirrorMethod(), this::report)
         .unary(MirrorServiceGrpc.getDeleteMirrorMethod(), this::delete)
-        .unary(MirrorServiceGrpc.getListLaterNamespacesMethod(), later::list)
-        .unary(MirrorServiceGrpc.getCreateLaterTokenMethod(), later::createToken)
-        .unary(MirrorServiceGrpc.getCreateLaterMirrorMethod(), this::createLater)
+        .include(later::bindTo)
         .build();
   }
 
   private ListMirrorsReply list(ListMirrorsRequest request) {
     BlockingPolicy.requireBlockingThread();
     boolean operator = CurrentCall.isOperator();
-    Caller caller = operator ? resolver.caller() : caller();
+    Caller caller = operator ? resolver.caller() : sides.caller();
     String only = request.getNamespace();
     var fence = new Mirror.Fence(caller.principal(), request.getMirrorFence());
     RootGroupSnapshot rows = resolver.snapshot();
@@ -120,7 +114,7 @@ public final class MirrorHandlers implements BindableService {
               view ->
                   view.scanAll(Mirror.all()).stream()
                       .filter(it -> operator || MirrorAccess.mayUse(caller, it))
-                      .map(it -> withNotices(info(view, it, fence), it, rows))
+                      .map(it -> withNotices(sides.info(view, it, fence), it, rows))
                       .filter(it -> only.isEmpty() || it.getNamespace().equals(only))
                       .toList()));
     }
@@ -137,14 +131,14 @@ public final class MirrorHandlers implements BindableService {
 
   private MirrorInfo get(GetMirrorRequest request) {
     Side side =
-        resolve(
+        sides.resolve(
             MirrorMutation.newBuilder()
                 .setNamespace(request.getNamespace())
                 .setLinkId(request.getLinkId())
                 .setId(RequestId.newBuilder().setMirrorFence(request.getMirrorFence()))
                 .build());
     try {
-      MirrorInfo info = calls.read(side.replica(), view -> info(view, side.access()));
+      MirrorInfo info = calls.read(side.replica(), view -> sides.info(view, side.access()));
       return request.getSignRole()
           ? info.toBuilder()
               .setSignedRole(statements.sign(ROLE, statementSide(side), info.getConfig()))
@@ -161,7 +155,7 @@ public final class MirrorHandlers implements BindableService {
   }
 
   private MirrorInfo create(CreateMirrorRequest request) {
-    Side side = resolve(request.getLink());
+    Side side = sides.resolve(request.getLink());
     if (hasPaired(side)) {
       throw new RpcException(
           ErrorCode.NOT_PERMITTED, "creating a link requires a new mirror token");
@@ -175,36 +169,14 @@ public final class MirrorHandlers implements BindableService {
             config,
             request.getLeaf(),
             request.getAllowLeavingSites());
-    requireUniqueInOtherGroups(side, command);
+    sides.requireUniqueInOtherGroups(side, command);
     return Audit.recordChange(
-        "CreateMirror " + side.describe() + describe(config), () -> apply(side, command));
-  }
-
-  private MirrorInfo createLater(CreateLaterMirrorRequest request) {
-    Side side = resolve(request.getLink());
-    CreateLaterMirror command = later.creation(side.access(), request);
-    CreateMirror row = command.creation(resolver.locate(side.request().getNamespace()).namespace());
-    requireUniqueInOtherGroups(side, row);
-    return Audit.recordChange(
-        "CreateLaterMirror " + side.describe() + describe(row.config()),
-        () -> apply(side, command));
-  }
-
-  private void requireUniqueInOtherGroups(Side side, CreateMirror command) {
-    for (GroupReplica other : resolver.groups().data()) {
-      if (other.group() != side.replica().group()) {
-        calls.read(
-            other,
-            view -> {
-              command.requireUnique(view);
-              return true;
-            });
-      }
-    }
+        "CreateMirror " + side.describe() + MirrorSides.describe(config),
+        () -> sides.apply(side, command));
   }
 
   private MirrorInfo update(UpdateMirrorRequest request) {
-    Side side = resolve(request.getLink());
+    Side side = sides.resolve(request.getLink());
     MirrorConfig config = config(request.getConfig());
     ClientCommand command =
         new RecordHandover(
@@ -212,7 +184,8 @@ public final class MirrorHandlers implements BindableService {
             new UpdateMirror(
                 side.access(), request.getRevision(), config, partnerRole(side, request)));
     return Audit.recordChange(
-        "UpdateMirror " + side.describe() + describe(config), () -> apply(side, command));
+        "UpdateMirror " + side.describe() + MirrorSides.describe(config),
+        () -> sides.apply(side, command));
   }
 
   private Optional<MirrorConfig> partnerRole(Side side, UpdateMirrorRequest request) {
@@ -232,7 +205,7 @@ public final class MirrorHandlers implements BindableService {
   }
 
   private MirrorInfo acquire(AcquireMirrorRequest request) {
-    Side side = resolve(request.getLink());
+    Side side = sides.resolve(request.getLink());
     if (hasPaired(side)
         && !MirrorAccess.mayUse(
             side.access().caller(), calls.read(side.replica(), side.access()::find))) {
@@ -240,13 +213,13 @@ public final class MirrorHandlers implements BindableService {
     }
     return Audit.recordChange(
         "AcquireMirror " + side.describe(),
-        () -> apply(side, new AcquireMirror(side.access(), request.getService())));
+        () -> sides.apply(side, new AcquireMirror(side.access(), request.getService())));
   }
 
   private RecoveryPointInfo createSnapshot(MirrorSnapshotRequest request) {
-    Side side = resolve(request.getLink());
+    Side side = sides.resolve(request.getLink());
     GroupCalls.Applied applied =
-        submit(
+        sides.submit(
             side,
             new CreateMirrorSnapshot(
                 mutations.nowNanos(), side.access(), request.getRetainedList()));
@@ -256,19 +229,19 @@ public final class MirrorHandlers implements BindableService {
   }
 
   private MirrorInfo retain(RetainMirrorSnapshotsRequest request) {
-    Side side = resolve(request.getLink());
+    Side side = sides.resolve(request.getLink());
     Optional<MirrorRecoveryPoint> point =
         request.hasRecoveryPoint()
             ? Optional.of(MirrorMessages.point(request.getRecoveryPoint()))
             : Optional.empty();
-    return apply(
+    return sides.apply(
         side,
         new RetainMirrorSnapshots(
             mutations.nowNanos(), side.access(), point, request.getRetainedList()));
   }
 
   private MutationReply copySnapshots(CopyMirrorSnapshotsRequest request) {
-    Side side = resolve(request.getLink());
+    Side side = sides.resolve(request.getLink());
     List<SnapshotOriginal> originals =
         request.getOriginalsList().stream()
             .map(it ->
@@ -283,39 +256,20 @@ public final class MirrorHandlers implements BindableService {
     return Audit.recordChange(
         "CopyMirrorSnapshots %s count=%d complete=%s"
             .formatted(side.describe(), originals.size(), request.getComplete()),
-        () -> submit(side, command).toReply());
+        () -> sides.submit(side, command).toReply());
   }
 
   private MirrorInfo report(ReportMirrorRequest request) {
-    Side side = resolve(request.getLink());
+    Side side = sides.resolve(request.getLink());
     MirrorReport report = MirrorMessages.report(request.getReport());
-    return apply(side, new ReportMirror(mutations.nowMillis(), side.access(), report));
+    return sides.apply(side, new ReportMirror(mutations.nowMillis(), side.access(), report));
   }
 
   private MutationReply delete(MirrorMutation request) {
-    Side side = resolve(request);
+    Side side = sides.resolve(request);
     return Audit.recordChange(
         "DeleteMirror " + side.describe(),
-        () -> submit(side, new DeleteMirror(side.access(), !hasPaired(side))).toReply());
-  }
-
-  private record Side(MirrorMutation request, GroupReplica replica, MirrorAccess access) {
-    String describe() {
-      return "/" + request.getNamespace() + ' ' + RequestMapper.sanitize(access.id());
-    }
-  }
-
-  private Side resolve(MirrorMutation request) {
-    Caller caller = caller();
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    return new Side(
-        request,
-        location.replica(),
-        new MirrorAccess(
-            caller,
-            request.getId().getMirrorFence(),
-            location.namespace().id(),
-            request.getLinkId()));
+        () -> sides.submit(side, new DeleteMirror(side.access(), !hasPaired(side))).toReply());
   }
 
   /// Returns whether the caller is a mirror identity that can no longer obtain a link.
@@ -324,67 +278,11 @@ public final class MirrorHandlers implements BindableService {
         && !resolver.authorization().isPairing(mutations.nowMillis());
   }
 
-  private Caller caller() {
-    BlockingPolicy.requireBlockingThread();
-    return resolver.authorization().requireMirrorOrAdmin();
-  }
-
-  private GroupCalls.Applied submit(Side side, ClientCommand command) {
-    return mutations.submit(
-        side.replica(), side.access().caller(), side.request().getId(), command);
-  }
-
-  private MirrorInfo apply(Side side, ClientCommand command) {
-    submit(side, command);
-    return calls.readApplied(side.replica(), view -> info(view, side.access()));
-  }
-
   private static MirrorConfig config(MirrorConfigInfo info) {
     try {
       return MirrorMessages.config(info);
     } catch (IllegalArgumentException e) {
       throw RpcException.invalid("unknown mirror role, freeze reason or request");
     }
-  }
-
-  private static String describe(MirrorConfig config) {
-    return " role=%s epoch=%d paused=%s request=%s principal=%s peer=%s"
-        .formatted(
-            config.role(),
-            config.epoch(),
-            config.settings().paused(),
-            config.request().map(it -> it.kind() + ":" + it.state()).orElse("none"),
-            RequestMapper.sanitize(config.principal()),
-            RequestMapper.sanitize(config.peer().describe()));
-  }
-
-  private MirrorInfo info(StateReader view, MirrorAccess access) throws RejectedException {
-    return info(
-        view, access.find(view), new Mirror.Fence(access.caller().principal(), access.token()));
-  }
-
-  private MirrorInfo info(StateReader view, Mirror link, Mirror.Fence fence) {
-    long now = mutations.nowMillis();
-    MirrorInfo.Builder info =
-        MirrorInfo.newBuilder()
-            .setNamespace(view.get(Namespace.key(link.namespace())).orElseThrow().name())
-            .setLinkId(link.id())
-            .setName(link.name())
-            .setRevision(link.revision())
-            .setConfig(MirrorMessages.message(link.config()))
-            .setPromoted(link.promotion().promoted())
-            .setHeld(link.fence().equals(fence))
-            .setReport(
-                MirrorMessages.message(link.report()).toBuilder().setLagMillis(link.lagMillis(now)))
-            .setService(link.status().service())
-            .setSilent(link.isSilent(now));
-    link.snapshots()
-        .recoveryPoint()
-        .ifPresent(it -> info.setRecoveryPoint(MirrorMessages.message(it)));
-    view.get(MirrorPartner.key(link))
-        .ifPresent(
-            it -> info.setPartnerNamespaces(it.namespaces()).setPairedMillis(it.pairedMillis()));
-    link.status().report().ifPresent(_ -> info.setReportAgeMillis(link.reportAgeMillis(now)));
-    return info.build();
   }
 }

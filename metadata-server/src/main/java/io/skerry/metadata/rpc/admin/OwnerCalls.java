@@ -13,6 +13,7 @@ import io.skerry.metadata.query.ListHostAccounts;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -22,6 +23,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.IdChangeReply;
 import io.skerry.proto.rpc.ListHostAccountsReply;
 import io.skerry.proto.rpc.ListHostAccountsRequest;
@@ -46,7 +48,15 @@ final class OwnerCalls {
     this.mutations = shared.mutations();
   }
 
-  IdChangeReply setUid(SetUidRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(ClusterServiceGrpc.getSetUidMethod(), this::setUid)
+        .unary(ClusterServiceGrpc.getTransferGrantsMethod(), this::transferGrants)
+        .unary(ClusterServiceGrpc.getReassignFilesMethod(), this::reassignFiles)
+        .unary(ClusterServiceGrpc.getListHostAccountsMethod(), this::hostAccounts);
+  }
+
+  private IdChangeReply setUid(SetUidRequest request) {
     String name = RequestMapper.name(request.getName()).value();
     int uid = request.getUid();
     return Audit.recordChange(
@@ -64,7 +74,7 @@ final class OwnerCalls {
         });
   }
 
-  IdChangeReply transferGrants(TransferGrantsRequest request) {
+  private IdChangeReply transferGrants(TransferGrantsRequest request) {
     String from = RequestMapper.name(request.getFrom()).value();
     String to = RequestMapper.name(request.getTo()).value();
     return Audit.recordChange(
@@ -92,7 +102,7 @@ final class OwnerCalls {
         .toList();
   }
 
-  ReassignFilesReply reassignFiles(ReassignFilesRequest request) {
+  private ReassignFilesReply reassignFiles(ReassignFilesRequest request) {
     Caller caller = resolver.authorization().requireAdmin();
     // From here on, this server gives no request the former uid.
     var _ = resolver.linearizableSnapshot();
@@ -143,7 +153,7 @@ final class OwnerCalls {
     }
   }
 
-  ListHostAccountsReply hostAccounts(ListHostAccountsRequest request) {
+  private ListHostAccountsReply hostAccounts(ListHostAccountsRequest request) {
     GroupReplica root = resolver.root();
     Caller caller = resolver.caller();
     ListHostAccountsReply.Builder reply = ListHostAccountsReply.newBuilder();

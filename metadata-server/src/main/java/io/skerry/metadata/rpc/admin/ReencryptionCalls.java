@@ -10,6 +10,7 @@ import io.skerry.metadata.model.keys.Reencryption;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.OldKeyUsage;
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -18,6 +19,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.GetReencryptionReply;
 import io.skerry.proto.rpc.GetReencryptionRequest;
+import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.ListOldKeyUsageReply;
 import io.skerry.proto.rpc.ListOldKeyUsageRequest;
 import io.skerry.proto.rpc.MutationReply;
@@ -39,7 +41,14 @@ final class ReencryptionCalls {
     this.mutations = shared.mutations();
   }
 
-  MutationReply start(StartReencryptionRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(KeyServiceGrpc.getStartReencryptionMethod(), this::start)
+        .unary(KeyServiceGrpc.getGetReencryptionMethod(), this::get)
+        .unary(KeyServiceGrpc.getListOldKeyUsageMethod(), this::listUsage);
+  }
+
+  private MutationReply start(StartReencryptionRequest request) {
     return Audit.recordChange(
         "StartReencryption " + request.getNamespace(),
         () -> {
@@ -64,13 +73,13 @@ final class ReencryptionCalls {
             replica.readApplied(view -> usage(view, namespace).map(it -> info(it).build())));
   }
 
-  GetReencryptionReply get(GetReencryptionRequest request) {
+  private GetReencryptionReply get(GetReencryptionRequest request) {
     GetReencryptionReply.Builder reply = GetReencryptionReply.newBuilder();
     read(request.getNamespace(), this::details).ifPresent(reply::setReencryption);
     return reply.build();
   }
 
-  ListOldKeyUsageReply listUsage(ListOldKeyUsageRequest request) {
+  private ListOldKeyUsageReply listUsage(ListOldKeyUsageRequest request) {
     Optional<HistoryIndex> after =
         Optional.of(request.getAfter())
             .filter(_ -> request.hasAfter())

@@ -8,9 +8,11 @@ import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.RepairPacksReply;
 import io.skerry.proto.rpc.RepairPacksRequest;
 import io.skerry.proto.rpc.VerifyBackupReply;
@@ -33,7 +35,13 @@ final class VerificationCalls implements AutoCloseable {
     this.resolver = shared.resolver();
   }
 
-  VerifyBackupReply verify(VerifyBackupRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(BackupServiceGrpc.getVerifyMethod(), "VerifyBackup", this::verify)
+        .unary(BackupServiceGrpc.getRepairPacksMethod(), this::repair);
+  }
+
+  private VerifyBackupReply verify(VerifyBackupRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
     var _ = resolver.authorization().requireAdmin();
@@ -87,7 +95,7 @@ final class VerificationCalls implements AutoCloseable {
     }
   }
 
-  RepairPacksReply repair(RepairPacksRequest request) {
+  private RepairPacksReply repair(RepairPacksRequest request) {
     BlockingPolicy.requireBlockingThread();
     Caller caller = resolver.authorization().requireAdmin();
     if (request.getPacksCount() > MAX_PACKS) {

@@ -12,6 +12,7 @@ import io.skerry.metadata.query.ListActivity;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -23,6 +24,7 @@ import io.skerry.proto.rpc.ListActivityReply;
 import io.skerry.proto.rpc.ListActivityRequest;
 import io.skerry.proto.rpc.StepsReply;
 import io.skerry.proto.rpc.UndoChangesRequest;
+import io.skerry.proto.rpc.VersionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.wire.WireEnum;
@@ -40,7 +42,13 @@ final class ActivityHandlers {
     this.files = new FileCalls(shared);
   }
 
-  ListActivityReply list(ListActivityRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(VersionServiceGrpc.getListActivityMethod(), this::list)
+        .async(VersionServiceGrpc.getUndoChangesMethod(), this::undo);
+  }
+
+  private ListActivityReply list(ListActivityRequest request) {
     BlockingPolicy.requireBlockingThread();
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     var filter =
@@ -124,7 +132,7 @@ final class ActivityHandlers {
 
   /// The server derives each step from the event, so that no change can pass for the reversal of
   /// another.
-  void undo(UndoChangesRequest request, Responses.PendingCall<StepsReply> call) {
+  private void undo(UndoChangesRequest request, Responses.PendingCall<StepsReply> call) {
     BlockingPolicy.requireBlockingThread();
     FileCalls.requireStepCount(request.getStepsCount());
     FileCalls.ResolvedFile resolved = files.resolveRoot(request.getNamespace());

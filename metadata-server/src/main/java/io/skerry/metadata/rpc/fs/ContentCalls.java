@@ -18,6 +18,7 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -44,6 +45,7 @@ import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.ExtentMappingInfo;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.InitialFileData;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenForWriteRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
@@ -85,7 +87,19 @@ public final class ContentCalls {
     this.replies = new Replies(keys, capabilities);
   }
 
-  void createFile(CreateFileRequest request, Responses.PendingCall<WriteHandleReply> call) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .async(NamespaceServiceGrpc.getCreateFileMethod(), this::createFile)
+        .async(NamespaceServiceGrpc.getOpenForWriteMethod(), this::openForWrite)
+        .async(NamespaceServiceGrpc.getAllocateChunksMethod(), this::allocateChunks)
+        .async(NamespaceServiceGrpc.getCommitFileMethod(), this::commitFile)
+        .async(NamespaceServiceGrpc.getCloneFileMethod(), this::cloneFile)
+        .async(NamespaceServiceGrpc.getCloneTreeMethod(), this::cloneTree)
+        .async(NamespaceServiceGrpc.getCloneRangeMethod(), this::cloneRange)
+        .async(NamespaceServiceGrpc.getConcatenateMethod(), this::concatenate);
+  }
+
+  private void createFile(CreateFileRequest request, Responses.PendingCall<WriteHandleReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     long now = mutations.nowNanos();
     Mode mode = RequestMapper.mode(request.getMode(), request.getUmask());
@@ -124,7 +138,8 @@ public final class ContentCalls {
         content.getKeepOpen());
   }
 
-  void openForWrite(OpenForWriteRequest request, Responses.PendingCall<WriteHandleReply> call) {
+  private void openForWrite(
+      OpenForWriteRequest request, Responses.PendingCall<WriteHandleReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     OpenForWrite command =
         new OpenForWrite(
@@ -159,7 +174,7 @@ public final class ContentCalls {
                 new Replies.Writer(id.getSession(), resolver.snapshot())));
   }
 
-  void allocateChunks(
+  private void allocateChunks(
       AllocateChunksRequest request, Responses.PendingCall<AllocateChunksReply> call) {
     RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
     Caller caller = resolver.caller(location);
@@ -195,7 +210,7 @@ public final class ContentCalls {
     return (int) request.getFileBytesList().stream().filter(bytes -> bytes <= limit).count();
   }
 
-  void commitFile(CommitFileRequest request, Responses.PendingCall<StatReply> call) {
+  private void commitFile(CommitFileRequest request, Responses.PendingCall<StatReply> call) {
     RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
     Caller caller = resolver.caller(location);
     CommitFile command =
@@ -257,7 +272,7 @@ public final class ContentCalls {
         : request.getReplace() ? CommitFile.WriteMode.REPLACE : CommitFile.WriteMode.OVERWRITE;
   }
 
-  void cloneFile(CloneFileRequest request, Responses.PendingCall<StatReply> call) {
+  private void cloneFile(CloneFileRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
     CloneFile command =
         new CloneFile(
@@ -270,7 +285,7 @@ public final class ContentCalls {
     files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  void cloneTree(CloneTreeRequest request, Responses.PendingCall<CloneTreeReply> call) {
+  private void cloneTree(CloneTreeRequest request, Responses.PendingCall<CloneTreeReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
     Namespace namespace = resolved.location().namespace();
     // Generate the first key eagerly, outside the commit loop, so that a key error reaches the
@@ -303,7 +318,7 @@ public final class ContentCalls {
         });
   }
 
-  void cloneRange(CloneRangeRequest request, Responses.PendingCall<StatReply> call) {
+  private void cloneRange(CloneRangeRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
     CloneRange command =
         new CloneRange(
@@ -318,7 +333,7 @@ public final class ContentCalls {
     files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  void concatenate(ConcatenateRequest request, Responses.PendingCall<StatReply> call) {
+  private void concatenate(ConcatenateRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     if (request.getSourcesCount() > Concatenate.MAX_SOURCES) {
       throw RpcException.invalid(

@@ -5,12 +5,14 @@ import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.query.LocateData;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.DataCursor;
 import io.skerry.proto.rpc.LocateDataReply;
 import io.skerry.proto.rpc.LocateDataRequest;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.types.DataLocation;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.wire.HealthMessages;
@@ -29,12 +31,18 @@ final class DataLocationCalls {
     this.files = files;
   }
 
-  LocateDataReply locate(LocateDataRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(NamespaceServiceGrpc.getLocateDataMethod(), this::locate)
+        .unary(NamespaceServiceGrpc.getRecallDataMethod(), this::recall);
+  }
+
+  private LocateDataReply locate(LocateDataRequest request) {
     BlockingPolicy.requireBlockingThread();
     return reply(page(files.resolve(request.getTree()), request, request.getReadableOnly()));
   }
 
-  LocateDataReply recall(LocateDataRequest request) {
+  private LocateDataReply recall(LocateDataRequest request) {
     BlockingPolicy.requireBlockingThread();
     FileCalls.ResolvedFile resolved = files.resolve(request.getTree());
     LocateData.Page page = page(resolved, request, /* readableOnly= */ true);

@@ -9,6 +9,7 @@ import io.skerry.metadata.query.diff.Difference;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -19,6 +20,7 @@ import io.skerry.proto.rpc.CompareExtentsRequest;
 import io.skerry.proto.rpc.DiffSnapshotsReply;
 import io.skerry.proto.rpc.DiffSnapshotsRequest;
 import io.skerry.proto.rpc.DifferenceInfo;
+import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.types.Macs;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -26,9 +28,16 @@ import java.util.Optional;
 
 /// Implements the calls that compare snapshots and files.
 record DiffCalls(HandlerDependencies shared, FileCalls files) {
+
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(SnapshotServiceGrpc.getDiffSnapshotsMethod(), this::diff)
+        .unary(SnapshotServiceGrpc.getCompareExtentsMethod(), this::compareExtents);
+  }
+
   private static final int ROWS_PER_PAGE = 10_000;
 
-  DiffSnapshotsReply diff(DiffSnapshotsRequest request) {
+  private DiffSnapshotsReply diff(DiffSnapshotsRequest request) {
     BlockingPolicy.requireBlockingThread();
     RequestResolver.Location location = shared.resolver().locate(request.getNamespace());
     int namespace = location.namespace().id();
@@ -60,7 +69,7 @@ record DiffCalls(HandlerDependencies shared, FileCalls files) {
     return reply.build();
   }
 
-  CompareExtentsReply compareExtents(CompareExtentsRequest request) {
+  private CompareExtentsReply compareExtents(CompareExtentsRequest request) {
     BlockingPolicy.requireBlockingThread();
     FileCalls.ResolvedFile first = files.resolve(request.getFirst());
     FileTarget second = files.resolveSecond(request.getSecond(), request.getFirst(), first);

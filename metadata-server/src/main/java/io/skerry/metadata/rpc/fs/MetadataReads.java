@@ -11,6 +11,7 @@ import io.skerry.metadata.rpc.EventLoopStat;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
@@ -25,6 +26,7 @@ import io.skerry.proto.rpc.FindQuotaReply;
 import io.skerry.proto.rpc.FindQuotaRequest;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SiblingDigests;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
@@ -62,7 +64,17 @@ final class MetadataReads {
     this.reads = new DelegatedReads(calls);
   }
 
-  StatReply stat(StatRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(NamespaceServiceGrpc.getStatMethod(), this::stat)
+        .unary(NamespaceServiceGrpc.getListMethod(), this::list)
+        .unary(NamespaceServiceGrpc.getSummarizeTreeMethod(), this::sum)
+        .unary(NamespaceServiceGrpc.getFindNamesMethod(), this::find)
+        .unary(NamespaceServiceGrpc.getFindQuotaMethod(), this::quota)
+        .unary(NamespaceServiceGrpc.getFindLinkedMethod(), this::linked);
+  }
+
+  private StatReply stat(StatRequest request) {
     Optional<Duration> staleness =
         RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
@@ -138,7 +150,7 @@ final class MetadataReads {
     }
   }
 
-  SummarizeTreeReply sum(SummarizeTreeRequest request) {
+  private SummarizeTreeReply sum(SummarizeTreeRequest request) {
     BlockingPolicy.requireBlockingThread();
     FileCalls.ResolvedFile resolved = files.resolve(request.getTree());
     List<Name> resumePath = request.getCursorList().stream().map(RequestMapper::name).toList();
@@ -163,7 +175,7 @@ final class MetadataReads {
         .build();
   }
 
-  FindNamesReply find(FindNamesRequest request) {
+  private FindNamesReply find(FindNamesRequest request) {
     BlockingPolicy.requireBlockingThread();
     FileCalls.ResolvedFile resolved = files.resolve(request.getTree());
     List<Name> cursor = request.getCursorList().stream().map(RequestMapper::name).toList();
@@ -190,7 +202,7 @@ final class MetadataReads {
         .build();
   }
 
-  FindLinkedReply linked(FindLinkedRequest request) {
+  private FindLinkedReply linked(FindLinkedRequest request) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     FindLinked query =
         new FindLinked(resolved.caller(), resolved.target(), request.getInodesList());
@@ -217,7 +229,7 @@ final class MetadataReads {
     return reply.build();
   }
 
-  ListReply list(ListRequest request) {
+  private ListReply list(ListRequest request) {
     Optional<Duration> staleness =
         RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
     FileCalls.ResolvedFile resolved = files.resolve(request.getDirectory(), staleness);

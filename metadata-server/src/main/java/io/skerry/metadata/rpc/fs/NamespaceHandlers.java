@@ -90,14 +90,8 @@ public final class NamespaceHandlers implements BindableService {
   @Override
   public ServerServiceDefinition bindService() {
     return new ServiceBuilder(NamespaceServiceGrpc.getServiceDescriptor())
-        .unary(NamespaceServiceGrpc.getStatMethod(), lookups::stat)
-        .unary(NamespaceServiceGrpc.getListMethod(), lookups::list)
-        .unary(NamespaceServiceGrpc.getSummarizeTreeMethod(), lookups::sum)
-        .unary(NamespaceServiceGrpc.getFindNamesMethod(), lookups::find)
-        .unary(NamespaceServiceGrpc.getLocateDataMethod(), locations::locate)
-        .unary(NamespaceServiceGrpc.getRecallDataMethod(), locations::recall)
-        .unary(NamespaceServiceGrpc.getFindQuotaMethod(), lookups::quota)
-        .unary(NamespaceServiceGrpc.getFindLinkedMethod(), lookups::linked)
+        .include(lookups::bindTo)
+        .include(locations::bindTo)
         .async(NamespaceServiceGrpc.getSetDirectoryQuotaMethod(), this::setDirectoryQuota)
         .unary(NamespaceServiceGrpc.getOpenFileMethod(), readCalls::openFile)
         .unary(
@@ -117,21 +111,9 @@ public final class NamespaceHandlers implements BindableService {
         .async(NamespaceServiceGrpc.getApplyBatchMethod(), batches::apply)
         .async(NamespaceServiceGrpc.getReserveInodesMethod(), writeDelegations::reserve)
         .async(NamespaceServiceGrpc.getPunchHoleMethod(), this::punchHole)
-        .async(NamespaceServiceGrpc.getCreateFileMethod(), content::createFile)
-        .async(NamespaceServiceGrpc.getOpenForWriteMethod(), content::openForWrite)
-        .async(NamespaceServiceGrpc.getAllocateChunksMethod(), content::allocateChunks)
-        .async(NamespaceServiceGrpc.getReserveChunksMethod(), reservations::reserve)
-        .unary(NamespaceServiceGrpc.getPaceUploadMethod(), reservations::pace)
-        .async(NamespaceServiceGrpc.getCommitFileMethod(), content::commitFile)
-        .async(NamespaceServiceGrpc.getStageFileMethod(), staging::stage)
-        .async(NamespaceServiceGrpc.getExtendStagedFileMethod(), staging::extend)
-        .async(NamespaceServiceGrpc.getPublishStagedFileMethod(), staging::publish)
-        .async(NamespaceServiceGrpc.getReplaceWithStagedFileMethod(), staging::replace)
-        .async(NamespaceServiceGrpc.getDiscardStagedFileMethod(), staging::discard)
-        .async(NamespaceServiceGrpc.getCloneFileMethod(), content::cloneFile)
-        .async(NamespaceServiceGrpc.getCloneTreeMethod(), content::cloneTree)
-        .async(NamespaceServiceGrpc.getCloneRangeMethod(), content::cloneRange)
-        .async(NamespaceServiceGrpc.getConcatenateMethod(), content::concatenate)
+        .include(content::bindTo)
+        .include(reservations::bindTo)
+        .include(staging::bindTo)
         .build();
   }
 

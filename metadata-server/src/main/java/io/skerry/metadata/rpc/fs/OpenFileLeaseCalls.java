@@ -11,6 +11,7 @@ import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -28,6 +29,7 @@ import io.skerry.proto.rpc.LeaseChunksReply;
 import io.skerry.proto.rpc.LeaseChunksRequest;
 import io.skerry.proto.rpc.LeaseFilesReply;
 import io.skerry.proto.rpc.LeaseFilesRequest;
+import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
@@ -52,7 +54,13 @@ final class OpenFileLeaseCalls {
     this.handles = shared.capabilities().readHandles();
   }
 
-  LeaseFilesReply renewFiles(LeaseFilesRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(SessionServiceGrpc.getLeaseFilesMethod(), this::renewFiles)
+        .unary(SessionServiceGrpc.getLeaseChunksMethod(), this::renewChunks);
+  }
+
+  private LeaseFilesReply renewFiles(LeaseFilesRequest request) {
     if (request.getHandlesCount() > MAX_HANDLES || request.getClosedCount() > MAX_HANDLES) {
       throw RpcException.invalid("a request can name at most " + MAX_HANDLES + " files");
     }
@@ -189,7 +197,7 @@ final class OpenFileLeaseCalls {
     return result.build();
   }
 
-  LeaseChunksReply renewChunks(LeaseChunksRequest request) {
+  private LeaseChunksReply renewChunks(LeaseChunksRequest request) {
     if (request.getChunksCount() > MAX_CHUNKS) {
       throw RpcException.invalid("a request can name at most " + MAX_CHUNKS + " chunks");
     }

@@ -6,12 +6,14 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.ChunkReservationInfo;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.PaceUploadReply;
 import io.skerry.proto.rpc.PaceUploadRequest;
 import io.skerry.proto.rpc.ReserveChunksReply;
@@ -25,6 +27,13 @@ import java.util.Optional;
 
 /// Implements the calls that charge uploads to quotas and to the bandwidth limit.
 record ReservationCalls(HandlerDependencies shared) {
+
+  void bindTo(ServiceBuilder service) {
+    service
+        .async(NamespaceServiceGrpc.getReserveChunksMethod(), this::reserve)
+        .unary(NamespaceServiceGrpc.getPaceUploadMethod(), this::pace);
+  }
+
   void reserve(ReserveChunksRequest request, Responses.PendingCall<ReserveChunksReply> call) {
     if (request.getChunksCount() > CommandSequence.MAX_STEPS) {
       throw RpcException.invalid(
@@ -74,7 +83,7 @@ record ReservationCalls(HandlerDependencies shared) {
     }
   }
 
-  PaceUploadReply pace(PaceUploadRequest request) {
+  private PaceUploadReply pace(PaceUploadRequest request) {
     RequestResolver.Location location = shared.resolver().locateFiles(request.getNamespace());
     var _ = writer(location);
     ChunkId chunk = RequestMapper.chunk(request.getChunk());

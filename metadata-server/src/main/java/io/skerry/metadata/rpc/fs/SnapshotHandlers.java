@@ -58,8 +58,7 @@ public final class SnapshotHandlers implements BindableService {
         .async(SnapshotServiceGrpc.getRenameSnapshotMethod(), this::rename)
         .async(SnapshotServiceGrpc.getLockSnapshotMethod(), this::lock)
         .unary(SnapshotServiceGrpc.getListSnapshotsMethod(), this::list)
-        .unary(SnapshotServiceGrpc.getDiffSnapshotsMethod(), diffs::diff)
-        .unary(SnapshotServiceGrpc.getCompareExtentsMethod(), diffs::compareExtents)
+        .include(diffs::bindTo)
         .build();
   }
 

@@ -12,6 +12,7 @@ import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -21,6 +22,7 @@ import io.skerry.proto.rpc.DiscardStagedFileRequest;
 import io.skerry.proto.rpc.ExtendStagedFileReply;
 import io.skerry.proto.rpc.ExtendStagedFileRequest;
 import io.skerry.proto.rpc.MutationReply;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.PublishStagedFileRequest;
 import io.skerry.proto.rpc.ReplaceWithStagedFileRequest;
 import io.skerry.proto.rpc.RequestId;
@@ -52,7 +54,16 @@ final class StagingCalls {
     this.replies = new Replies(keys, shared.capabilities());
   }
 
-  void stage(StageFileRequest request, Responses.PendingCall<StageFileReply> call) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .async(NamespaceServiceGrpc.getStageFileMethod(), this::stage)
+        .async(NamespaceServiceGrpc.getExtendStagedFileMethod(), this::extend)
+        .async(NamespaceServiceGrpc.getPublishStagedFileMethod(), this::publish)
+        .async(NamespaceServiceGrpc.getReplaceWithStagedFileMethod(), this::replace)
+        .async(NamespaceServiceGrpc.getDiscardStagedFileMethod(), this::discard);
+  }
+
+  private void stage(StageFileRequest request, Responses.PendingCall<StageFileReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     ClientCommand command =
         new StageFile(
@@ -93,7 +104,8 @@ final class StagingCalls {
         });
   }
 
-  void extend(ExtendStagedFileRequest request, Responses.PendingCall<ExtendStagedFileReply> call) {
+  private void extend(
+      ExtendStagedFileRequest request, Responses.PendingCall<ExtendStagedFileReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     StagedTarget staged = target(request.getStaged(), resolved);
     ClientCommand command =
@@ -139,7 +151,8 @@ final class StagingCalls {
         .toList();
   }
 
-  void replace(ReplaceWithStagedFileRequest request, Responses.PendingCall<StatReply> call) {
+  private void replace(
+      ReplaceWithStagedFileRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     ClientCommand command =
         new ReplaceWithStagedFile(
@@ -170,7 +183,7 @@ final class StagingCalls {
                 .build());
   }
 
-  void publish(PublishStagedFileRequest request, Responses.PendingCall<StatReply> call) {
+  private void publish(PublishStagedFileRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     ClientCommand command =
         new PublishStagedFile(
@@ -187,7 +200,8 @@ final class StagingCalls {
         call);
   }
 
-  void discard(DiscardStagedFileRequest request, Responses.PendingCall<MutationReply> call) {
+  private void discard(
+      DiscardStagedFileRequest request, Responses.PendingCall<MutationReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     ClientCommand command =
         new DiscardStagedFile(mutations.nowNanos(), target(request.getStaged(), resolved));

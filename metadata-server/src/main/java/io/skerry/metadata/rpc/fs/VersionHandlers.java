@@ -49,8 +49,7 @@ public final class VersionHandlers implements BindableService {
         .unary(VersionServiceGrpc.getListVersionsMethod(), this::list)
         .unary(VersionServiceGrpc.getListVersionedNamesMethod(), this::listNames)
         .async(VersionServiceGrpc.getPurgeVersionsMethod(), this::purge)
-        .unary(VersionServiceGrpc.getListActivityMethod(), activity::list)
-        .async(VersionServiceGrpc.getUndoChangesMethod(), activity::undo)
+        .include(activity::bindTo)
         .build();
   }
 

@@ -4,6 +4,7 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -12,6 +13,7 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.security.LinkSecrets;
 import io.skerry.proto.rpc.AuthenticateLinkReply;
 import io.skerry.proto.rpc.AuthenticateLinkRequest;
+import io.skerry.proto.rpc.GatewayServiceGrpc;
 import io.skerry.proto.rpc.UnlockLinkReply;
 import io.skerry.proto.rpc.UnlockLinkRequest;
 import io.skerry.proto.types.Role;
@@ -31,7 +33,13 @@ final class LinkExchange {
     this.issuer = new GatewayCertificateIssuer(shared, servers);
   }
 
-  UnlockLinkReply unlock(UnlockLinkRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(GatewayServiceGrpc.getUnlockLinkMethod(), this::unlock)
+        .unary(GatewayServiceGrpc.getAuthenticateLinkMethod(), this::authenticate);
+  }
+
+  private UnlockLinkReply unlock(UnlockLinkRequest request) {
     Credential link = find(snapshot(), request.getSecret(), mutations.nowMillis());
     Credential.Link.Password stored =
         link.link().password().orElseThrow(() -> RpcException.invalid("the link has no password"));

@@ -9,12 +9,14 @@ import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.CurrentCall;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.EndMirrorPairingRequest;
 import io.skerry.proto.rpc.ListMirrorIdentitiesReply;
 import io.skerry.proto.rpc.MirrorIdentityInfo;
@@ -30,6 +32,12 @@ public final class MirrorIdentityCalls {
   public MirrorIdentityCalls(HandlerDependencies shared) {
     this.resolver = shared.resolver();
     this.mutations = shared.mutations();
+  }
+
+  public void bindTo(ServiceBuilder service) {
+    service
+        .unary(ClusterServiceGrpc.getRevokeMirrorIdentityMethod(), this::revoke)
+        .unary(ClusterServiceGrpc.getEndMirrorPairingMethod(), this::endPairing);
   }
 
   public ListMirrorIdentitiesReply list(RootGroupSnapshot rows) {
@@ -65,7 +73,7 @@ public final class MirrorIdentityCalls {
         () -> mutations.submit(root, caller, request.getId(), command).toReply());
   }
 
-  public MutationReply endPairing(EndMirrorPairingRequest request) {
+  private MutationReply endPairing(EndMirrorPairingRequest request) {
     GroupReplica root = resolver.root();
     Caller caller = resolver.caller();
     ClientCommand command = new EndMirrorPairing(account(caller.principal()));

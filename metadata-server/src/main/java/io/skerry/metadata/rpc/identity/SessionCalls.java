@@ -10,6 +10,7 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -19,6 +20,7 @@ import io.skerry.proto.rpc.AuthenticateBrowserReply;
 import io.skerry.proto.rpc.AuthenticateBrowserRequest;
 import io.skerry.proto.rpc.CreateSessionReply;
 import io.skerry.proto.rpc.CreateSessionRequest;
+import io.skerry.proto.rpc.GatewayServiceGrpc;
 import io.skerry.proto.rpc.SignOutReply;
 import io.skerry.proto.rpc.SignOutRequest;
 import io.skerry.proto.types.CredentialKind;
@@ -46,7 +48,14 @@ final class SessionCalls {
     this.homes = DefaultNamespaceCreator.forHomes(shared);
   }
 
-  CreateSessionReply create(CreateSessionRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(GatewayServiceGrpc.getCreateSessionMethod(), this::create)
+        .unary(GatewayServiceGrpc.getAuthenticateBrowserMethod(), this::authenticate)
+        .unary(GatewayServiceGrpc.getSignOutMethod(), this::signOut);
+  }
+
+  private CreateSessionReply create(CreateSessionRequest request) {
     var _ = resolver.root();
     var _ = resolver.caller();
     String hash = hash(request.getSecret());
@@ -98,7 +107,7 @@ final class SessionCalls {
     }
   }
 
-  SignOutReply signOut(SignOutRequest request) {
+  private SignOutReply signOut(SignOutRequest request) {
     var _ = resolver.root();
     var _ = resolver.caller();
     Optional<Credential> session = find(resolver.linearizableSnapshot(), hash(request.getSecret()));

@@ -11,6 +11,7 @@ import io.skerry.metadata.oidc.ProviderClient;
 import io.skerry.metadata.oidc.ProviderException;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.admission.PerUserRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -23,6 +24,7 @@ import io.skerry.proto.rpc.BeginSignInReply;
 import io.skerry.proto.rpc.BeginSignInRequest;
 import io.skerry.proto.rpc.CreateSessionReply;
 import io.skerry.proto.rpc.FinishSignInRequest;
+import io.skerry.proto.rpc.GatewayServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ProviderSettings;
 import java.net.URI;
@@ -71,7 +73,13 @@ final class SignInCalls {
     this.mentions = new MentionLookup(shared);
   }
 
-  BeginSignInReply begin(BeginSignInRequest request) {
+  void bindTo(ServiceBuilder service) {
+    service
+        .unary(GatewayServiceGrpc.getBeginSignInMethod(), this::begin)
+        .unary(GatewayServiceGrpc.getFinishSignInMethod(), this::finish);
+  }
+
+  private BeginSignInReply begin(BeginSignInRequest request) {
     Optional<IdentityProvider> provider = provider();
     if (provider.isEmpty()) {
       return BeginSignInReply.getDefaultInstance();
@@ -85,7 +93,7 @@ final class SignInCalls {
         .build();
   }
 
-  CreateSessionReply finish(FinishSignInRequest request) {
+  private CreateSessionReply finish(FinishSignInRequest request) {
     IdentityProvider provider =
         provider().orElseThrow(() -> refusal("No identity provider is configured"));
     if (request.getCode().isBlank()
