@@ -12,6 +12,7 @@ import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.PackRange;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
 ///   shard
 /// @param secondaries the other placement groups that hold it during a relocation (ADR 0060)
 /// @param contentKind what its writer reported, if it was written as the start of a file (ADR 0075)
+@RecordBuilder
 public record Chunk(
     ChunkId id,
     int namespace,
@@ -58,7 +60,7 @@ public record Chunk(
     int storedBytes,
     List<Secondary> secondaries,
     ContentKind contentKind)
-    implements Row {
+    implements Row, ChunkBuilder.With {
   /// Placement group ID of chunks without replicas on storage nodes. It has no members.
   public static final int NO_GROUP = 0;
 
@@ -209,23 +211,7 @@ public record Chunk(
 
   /// Returns this row with a secondary placement group as its own, and without secondary ones.
   public Chunk at(Secondary target) {
-    Copy copy = new Copy();
-    copy.pg = target.pg();
-    copy.epoch = target.epoch();
-    copy.secondaries = List.of();
-    return copy.buildUnchecked();
-  }
-
-  public Chunk withSecondaries(List<Secondary> changed) {
-    Copy copy = new Copy();
-    copy.secondaries = changed;
-    return copy.build();
-  }
-
-  public Chunk withStoredBytes(int changed) {
-    Copy copy = new Copy();
-    copy.storedBytes = changed;
-    return copy.build();
+    return with().pg(target.pg()).epoch(target.epoch()).secondaries(List.of()).build();
   }
 
   /// Returns the places that hold the chunk, which must not be inline.
@@ -263,52 +249,34 @@ public record Chunk(
   }
 
   public Chunk withReferences(long changed, long changedHistory) {
-    Copy copy = new Copy();
-    copy.liveBytes = changed;
-    copy.historyBytes = changedHistory;
-    return copy.build();
+    return with().liveBytes(changed).historyBytes(changedHistory).build();
   }
 
   public Chunk withSaltAndDigest(ChunkSalt changedSalt, CiphertextDigest changedDigest) {
-    Copy copy = new Copy();
-    copy.salt = changedSalt;
-    copy.ciphertextDigest = changedDigest;
-    return copy.build();
+    return with().salt(changedSalt).ciphertextDigest(changedDigest).build();
   }
 
   public Chunk withCommitTime(long millis) {
-    Copy copy = new Copy();
-    copy.committedAtMillis = millis;
-    return copy.build();
+    return withCommittedAtMillis(millis);
   }
 
   /// Returns this row with shards.
   ///
   /// @param keepReplicas whether storage nodes continue to store the full replicas
   public Chunk withShards(ShardSet shards, boolean keepReplicas) {
-    Copy copy = new Copy();
-    copy.pg = keepReplicas ? pg : NO_GROUP;
-    copy.shardSet = Optional.of(shards);
-    return copy.build();
+    return moved(with().pg(keepReplicas ? pg : NO_GROUP).shardSet(Optional.of(shards)).build());
   }
 
   /// Returns this row with replicas in a placement group.
   public Chunk withReplicas(PlacementGroup group) {
-    Copy copy = new Copy();
-    copy.pg = group.id();
-    copy.epoch = group.epoch();
-    return copy.build();
+    return moved(with().pg(group.id()).epoch(group.epoch()).build());
   }
 
   /// Returns this row without replicas and shards.
   ///
   /// @throws IllegalStateException if it has no copy in an external store
   public Chunk asExternal() {
-    Copy copy = new Copy();
-    copy.pg = NO_GROUP;
-    copy.shardSet = Optional.empty();
-    copy.secondaries = List.of();
-    return copy.build();
+    return moved(with().pg(NO_GROUP).shardSet(Optional.empty()).secondaries(List.of()).build());
   }
 
   /// Returns this row with a copy, which replaces any other in the same store.
@@ -322,53 +290,14 @@ public record Chunk(
   /// @param changed ordered by store
   /// @throws IllegalStateException if no location would remain, or the chunk is inline
   public Chunk withCopies(List<StoredCopy> changed) {
-    Copy copy = new Copy();
-    copy.copies = changed;
-    return copy.build();
+    return moved(with().copies(changed).build());
   }
 
-  /// A mutable copy of the components that the `with` methods change.
-  private final class Copy {
-    int pg = pg();
-    int epoch = epoch();
-    long liveBytes = liveBytes();
-    long committedAtMillis = committedAtMillis();
-    Optional<ShardSet> shardSet = shardSet();
-    long historyBytes = historyBytes();
-    ChunkSalt salt = salt();
-    CiphertextDigest ciphertextDigest = ciphertextDigest();
-    List<StoredCopy> copies = copies();
-    int storedBytes = storedBytes();
-    List<Secondary> secondaries = secondaries();
-
-    Chunk build() {
-      Chunk built = buildUnchecked();
-      if (built.isInline() != isInline()) {
-        throw new IllegalStateException("chunk " + id + " would lose its location");
-      }
-      return built;
+  /// Returns the changed chunk, unless it would pass for inline data, or no longer.
+  private Chunk moved(Chunk changed) {
+    if (changed.isInline() != isInline()) {
+      throw new IllegalStateException("chunk " + id + " would lose its location");
     }
-
-    Chunk buildUnchecked() {
-      return new Chunk(
-          id,
-          namespace,
-          pg,
-          epoch,
-          fileKey,
-          length,
-          checksum,
-          liveBytes,
-          committedAtMillis,
-          shardSet,
-          partOf,
-          historyBytes,
-          salt,
-          ciphertextDigest,
-          copies,
-          storedBytes,
-          secondaries,
-          contentKind);
-    }
+    return changed;
   }
 }

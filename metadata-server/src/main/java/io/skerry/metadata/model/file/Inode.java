@@ -7,6 +7,7 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// A file, directory, symbolic link or special file in a namespace.
@@ -20,6 +21,7 @@ import java.util.List;
 /// @param fileKey ID of the key that encrypts a regular file's new chunks; otherwise 0
 /// @param children number of entries in a directory; otherwise 0
 /// @param extras rarely used fields
+@RecordBuilder
 public record Inode(
     int namespace,
     InodeId id,
@@ -34,7 +36,7 @@ public record Inode(
     long fileKey,
     long children,
     InodeExtras extras)
-    implements Row {
+    implements Row, InodeBuilder.With {
 
   /// Creates an inode without extras.
   public Inode(
@@ -145,71 +147,39 @@ public record Inode(
             0, extras.acl(), 0, shares.saves().isEmpty() ? shares : shares.withSaves(List.of())));
   }
 
-  public Inode withId(InodeId changed) {
-    Copy copy = new Copy();
-    copy.id = changed;
-    return copy.build();
-  }
-
-  public Inode withOwnership(Ownership changed) {
-    Copy copy = new Copy();
-    copy.ownership = changed;
-    return copy.build();
-  }
-
-  public Inode withTimes(Times changed) {
-    Copy copy = new Copy();
-    copy.times = changed;
-    return copy.build();
-  }
-
   public Inode withParent(InodeId changed) {
-    Copy copy = new Copy();
-    copy.parent = changed.value();
-    return copy.build();
+    return with().parent(changed.value()).build();
   }
 
   /// Returns a copy with another primary link. Directory 0 and an empty name mean no link.
   public Inode withName(long directory, String changed) {
-    Copy copy = new Copy();
-    copy.parent = directory;
-    copy.extras = extras.withName(changed);
-    return copy.build();
-  }
-
-  public Inode withLinks(int changed) {
-    Copy copy = new Copy();
-    copy.links = changed;
-    return copy.build();
+    return with().parent(directory).extras(extras.withName(changed)).build();
   }
 
   /// Returns a copy with another key for future chunks.
   public Inode withFileKey(long changed) {
-    Copy copy = new Copy();
-    copy.fileKey = changed;
-    copy.extras = extras.withKeyExposed(false);
-    return copy.build();
+    return with().fileKey(changed).extras(extras.withKeyExposed(false)).build();
   }
 
   /// Returns a copy with new entry and link counts, and with mtime and ctime set to `nanos`.
   public Inode withChildren(long changed, int changedLinks, long nanos) {
-    Copy copy = new Copy();
-    copy.times = new Times(times.atimeNanos, nanos, nanos);
-    copy.links = changedLinks;
-    copy.children = changed;
-    return copy.build();
+    return with()
+        .times(new Times(times.atimeNanos, nanos, nanos))
+        .links(changedLinks)
+        .children(changed)
+        .build();
   }
 
   /// Returns a copy with the next data version and the given size and timestamps.
   ///
   /// @param floor the result of `Overlay.versionFloor`
   public Inode withContent(long floor, long changedSize, long mtimeNanos, long ctimeNanos) {
-    Copy copy = new Copy();
-    copy.times = new Times(times.atimeNanos, mtimeNanos, ctimeNanos);
-    copy.size = changedSize;
-    copy.version = Math.max(version, floor) + 1;
-    copy.extras = extras.withNewData(Appends.NONE);
-    return copy.build();
+    return with()
+        .times(new Times(times.atimeNanos, mtimeNanos, ctimeNanos))
+        .size(changedSize)
+        .version(Math.max(version, floor) + 1)
+        .extras(extras.withNewData(Appends.NONE))
+        .build();
   }
 
   /// Like {@link #withContent}, for a change that only appends.
@@ -226,16 +196,7 @@ public record Inode(
 
   /// Returns a copy with a version that does not count as an extension of any earlier one.
   public Inode withVersion(long changed) {
-    Copy copy = new Copy();
-    copy.version = changed;
-    copy.extras = extras.withAppends(Appends.NONE);
-    return copy.build();
-  }
-
-  public Inode withExtras(InodeExtras changed) {
-    Copy copy = new Copy();
-    copy.extras = changed;
-    return copy.build();
+    return with().version(changed).extras(extras.withAppends(Appends.NONE)).build();
   }
 
   public Sharing sharing() {
@@ -261,36 +222,5 @@ public record Inode(
 
   public Inode withCtime(long nanos) {
     return withTimes(new Times(times.atimeNanos, times.mtimeNanos, nanos));
-  }
-
-  /// A mutable copy of the components that the `with` methods change.
-  private final class Copy {
-    InodeId id = id();
-    Ownership ownership = ownership();
-    Times times = times();
-    long size = size();
-    int links = links();
-    long version = version();
-    long parent = parent();
-    long fileKey = fileKey();
-    long children = children();
-    InodeExtras extras = extras();
-
-    Inode build() {
-      return new Inode(
-          namespace,
-          id,
-          type,
-          ownership,
-          times,
-          size,
-          links,
-          version,
-          parent,
-          linkTarget,
-          fileKey,
-          children,
-          extras);
-    }
   }
 }

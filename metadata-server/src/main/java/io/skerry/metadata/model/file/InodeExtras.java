@@ -1,5 +1,7 @@
 package io.skerry.metadata.model.file;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// The rarely used fields of an inode.
 ///
 /// @param device device number of a device file: `major << 32 | minor`
@@ -21,6 +23,7 @@ package io.skerry.metadata.model.file;
 ///   record them and mirrors copy them
 /// @param movedByOther whether a user other than the owner or an administrator gave the inode one
 ///   of its names
+@RecordBuilder
 public record InodeExtras(
     long device,
     long acl,
@@ -37,7 +40,8 @@ public record InodeExtras(
     ObjectAttributes object,
     Limits limits,
     Sharing sharing,
-    boolean movedByOther) {
+    boolean movedByOther)
+    implements InodeExtrasBuilder.With {
   public static final InodeExtras NONE = of(0, 0, 0);
 
   /// Creates the extras of an inode that has nothing to do with shares.
@@ -105,143 +109,18 @@ public record InodeExtras(
         /* movedByOther= */ false);
   }
 
-  public InodeExtras withAcl(long changed) {
-    Copy copy = new Copy();
-    copy.acl = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withDefaultAcl(long changed) {
-    Copy copy = new Copy();
-    copy.defaultAcl = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withAttributeBytes(long changed) {
-    Copy copy = new Copy();
-    copy.attributeBytes = changed;
-    return copy.build();
-  }
-
-  InodeExtras withName(String changed) {
-    Copy copy = new Copy();
-    copy.name = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withTrashWatermark(long changed) {
-    Copy copy = new Copy();
-    copy.trashWatermark = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withQuota(long changed) {
-    Copy copy = new Copy();
-    copy.quota = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withLimits(Limits changed) {
-    Copy copy = new Copy();
-    copy.limits = changed;
-    return copy.build();
-  }
-
-  InodeExtras withSharing(Sharing changed) {
-    Copy copy = new Copy();
-    copy.sharing = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withMovedByOther(boolean changed) {
-    Copy copy = new Copy();
-    copy.movedByOther = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withKeyExposed(boolean changed) {
-    Copy copy = new Copy();
-    copy.keyExposed = changed;
-    return copy.build();
-  }
-
   InodeExtras withNextLayout() {
-    Copy copy = new Copy();
-    copy.layout = layout + 1;
-    return copy.build();
-  }
-
-  InodeExtras withAppends(Appends changed) {
-    Copy copy = new Copy();
-    copy.appends = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withHoleBytes(long changed) {
-    Copy copy = new Copy();
-    copy.holeBytes = changed;
-    return copy.build();
-  }
-
-  public InodeExtras withLastWrite(LastWrite changed) {
-    Copy copy = new Copy();
-    copy.lastWrite = changed;
-    return copy.build();
-  }
-
-  InodeExtras withObject(ObjectAttributes changed) {
-    Copy copy = new Copy();
-    copy.object = changed;
-    return copy.build();
+    return withLayout(layout + 1);
   }
 
   /// Returns a copy for the next data version.
   ///
   /// @param appended the new value of `appends`
   InodeExtras withNewData(Appends appended) {
-    Copy copy = new Copy();
-    copy.appends = appended;
-    copy.lastWrite = LastWrite.UNKNOWN;
-    copy.object = ObjectAttributes.NONE;
-    return copy.build();
-  }
-
-  /// A mutable copy of the components that the `with` methods change.
-  private final class Copy {
-    long acl = acl();
-    long defaultAcl = defaultAcl();
-    long attributeBytes = attributeBytes();
-    String name = name();
-    long trashWatermark = trashWatermark();
-    long quota = quota();
-    long layout = layout();
-    boolean keyExposed = keyExposed();
-    Appends appends = appends();
-    long holeBytes = holeBytes();
-    LastWrite lastWrite = lastWrite();
-    ObjectAttributes object = object();
-    Limits limits = limits();
-    Sharing sharing = sharing();
-    boolean movedByOther = movedByOther();
-
-    InodeExtras build() {
-      return new InodeExtras(
-          device,
-          acl,
-          defaultAcl,
-          attributeBytes,
-          name,
-          trashWatermark,
-          quota,
-          layout,
-          keyExposed,
-          appends,
-          holeBytes,
-          lastWrite,
-          object,
-          limits,
-          sharing,
-          movedByOther);
-    }
+    return with()
+        .appends(appended)
+        .lastWrite(LastWrite.UNKNOWN)
+        .object(ObjectAttributes.NONE)
+        .build();
   }
 }

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 /// @param formerPolicies what earlier policies may have left behind
 /// @param autoReplicas whether the replica count rises as storage nodes join
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
+@RecordBuilder
 public record Namespace(
     int id,
     String name,
@@ -60,7 +61,7 @@ public record Namespace(
     FormerPolicies formerPolicies,
     RateLimits rates,
     boolean autoReplicas)
-    implements Row {
+    implements Row, NamespaceBuilder.With {
   public static final int DEFAULT_MODE = 0755;
 
   public Namespace {
@@ -132,20 +133,16 @@ public record Namespace(
         isRelocating()
             ? Math.min(formerPolicies.fewestReplicas(), policy.replicas())
             : policy.replicas();
-    Copy copy = new Copy();
-    copy.formerPolicies =
-        new FormerPolicies(mapVersion, mapVersion == 0 ? 0 : fewest, formerPolicies.schemes());
-    return copy.build();
+    return withFormerPolicies(
+        new FormerPolicies(mapVersion, mapVersion == 0 ? 0 : fewest, formerPolicies.schemes()));
   }
 
   public Namespace withFormerScheme(ErasureScheme scheme) {
-    Copy copy = new Copy();
-    copy.formerPolicies =
+    return withFormerPolicies(
         new FormerPolicies(
             formerPolicies.pendingChange(),
             formerPolicies.fewestReplicas(),
-            Stream.concat(formerPolicies.schemes().stream(), Stream.of(scheme)).toList());
-    return copy.build();
+            Stream.concat(formerPolicies.schemes().stream(), Stream.of(scheme)).toList()));
   }
 
   /// Returns whether the storage nodes of a site may serve and cache chunks that they do not store.
@@ -248,31 +245,8 @@ public record Namespace(
     return mode == 0 ? DEFAULT_MODE : mode;
   }
 
-  public Namespace withRates(RateLimits changed) {
-    Copy copy = new Copy();
-    copy.rates = changed;
-    return copy.build();
-  }
-
-  public Namespace withAutoReplicas(boolean changed) {
-    Copy copy = new Copy();
-    copy.autoReplicas = changed;
-    return copy.build();
-  }
-
-  public Namespace withQuota(Quota changed) {
-    return with(policy, changed, trashSeconds);
-  }
-
-  public Namespace withTrashSeconds(long changed) {
-    return with(policy, quota, changed);
-  }
-
   public Namespace withKey(byte[] wrapped, int version) {
-    Copy copy = new Copy();
-    copy.wrappedKey = wrapped;
-    copy.keyVersion = version;
-    return copy.build();
+    return with().wrappedKey(wrapped).keyVersion(version).build();
   }
 
   /// Returns whether the key was destroyed, after which no data can be read or written.
@@ -280,91 +254,42 @@ public record Namespace(
     return wrappedKey.length == 0;
   }
 
-  private Namespace with(Policy newPolicy, Quota limits, long trash) {
-    Copy copy = new Copy();
-    copy.policy = newPolicy;
-    copy.quota = limits;
-    copy.trashSeconds = trash;
-    return copy.build();
-  }
-
-  public Namespace withLeaderSite(String changed) {
-    Copy copy = new Copy();
-    copy.leaderSite = changed;
-    return copy.build();
-  }
-
-  public Namespace withHistory(HistoryPolicy changed) {
-    Copy copy = new Copy();
-    copy.history = changed;
-    return copy.build();
-  }
-
   public Namespace withReplicaSchedule(HistoryPolicy changed) {
-    Copy copy = new Copy();
-    copy.replicaSchedule = Optional.of(changed);
-    return copy.build();
+    return with().replicaSchedule(Optional.of(changed)).build();
   }
 
   public Namespace withOwner(int changedUid, int changedGid) {
-    Copy copy = new Copy();
-    copy.uid = changedUid;
-    copy.gid = changedGid;
-    return copy.build();
-  }
-
-  public Namespace withVersions(VersionPolicy changed) {
-    Copy copy = new Copy();
-    copy.versions = changed;
-    return copy.build();
-  }
-
-  public Namespace withCacheSites(List<String> changed) {
-    Copy copy = new Copy();
-    copy.cacheSites = changed;
-    return copy.build();
-  }
-
-  public Namespace withTiering(Optional<Tiering> changed) {
-    Copy copy = new Copy();
-    copy.tiering = changed;
-    return copy.build();
-  }
-
-  public Namespace withRoles(Roles changed) {
-    Copy copy = new Copy();
-    copy.roles = changed;
-    return copy.build();
+    return with().uid(changedUid).gid(changedGid).build();
   }
 
   public Namespace withInlineBytes(int changed) {
-    return with(policy.withInlineBytes(changed), quota, trashSeconds);
+    return withPolicy(policy.withInlineBytes(changed));
   }
 
   public Namespace withCompression(Compression changed) {
-    return with(policy.withCompression(changed), quota, trashSeconds);
+    return withPolicy(policy.withCompression(changed));
   }
 
   public Namespace withErasureRule(Optional<ErasureRule> changed) {
-    return with(policy.withErasureRule(changed), quota, trashSeconds);
+    return withPolicy(policy.withErasureRule(changed));
   }
 
   /// Returns a copy with another site constraint, which also determines the replica count.
   public Namespace withSites(SiteReplicas constraint, int minReplicas) {
-    return with(policy.withSites(constraint, minReplicas), quota, trashSeconds);
+    return withPolicy(policy.withSites(constraint, minReplicas));
   }
 
   public Namespace withMinSites(int changed) {
-    return with(policy.withMinSites(changed), quota, trashSeconds);
+    return withPolicy(policy.withMinSites(changed));
   }
 
   public Namespace withAsyncSites(List<String> changed) {
-    return with(policy.withAsyncSites(changed), quota, trashSeconds);
+    return withPolicy(policy.withAsyncSites(changed));
   }
 
   /// Returns a copy with another replica count and write quorum.
   public Namespace withReplicas(int count, int quorum) {
-    return with(policy.withReplicas(count, quorum), quota, trashSeconds);
+    return withPolicy(policy.withReplicas(count, quorum));
   }
 
   public static RowKey<Namespace> key(int id) {
@@ -414,51 +339,5 @@ public record Namespace(
   @Override
   public String toString() {
     return "Namespace[" + id + " " + name + "]";
-  }
-
-  /// A mutable copy of the components that the `with` methods change.
-  private final class Copy {
-    int uid = uid();
-    int gid = gid();
-    Policy policy = policy();
-    byte[] wrappedKey = wrappedKey();
-    int keyVersion = keyVersion();
-    Quota quota = quota();
-    long trashSeconds = trashSeconds();
-    String leaderSite = leaderSite();
-    Roles roles = roles();
-    HistoryPolicy history = history();
-    VersionPolicy versions = versions();
-    Optional<Tiering> tiering = tiering();
-    List<String> cacheSites = cacheSites();
-    Optional<HistoryPolicy> replicaSchedule = replicaSchedule();
-    FormerPolicies formerPolicies = formerPolicies();
-    RateLimits rates = rates();
-    boolean autoReplicas = autoReplicas();
-
-    Namespace build() {
-      return new Namespace(
-          id,
-          name,
-          uid,
-          gid,
-          mode,
-          group,
-          policy,
-          wrappedKey,
-          keyVersion,
-          quota,
-          trashSeconds,
-          leaderSite,
-          roles,
-          history,
-          versions,
-          tiering,
-          cacheSites,
-          replicaSchedule,
-          formerPolicies,
-          rates,
-          autoReplicas);
-    }
   }
 }
