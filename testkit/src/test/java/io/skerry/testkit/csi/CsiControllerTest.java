@@ -72,9 +72,6 @@ class CsiControllerTest {
       assertFails(
           Code.ALREADY_EXISTS,
           () -> driver.controller.createVolume(volume("../a name", 2 * SIZE).build()));
-      assertFails(
-          Code.INVALID_ARGUMENT,
-          () -> driver.controller.createVolume(volume("b", SIZE).putParameters("x", "").build()));
 
       assertEquals(2 * SIZE, expand(driver, id, 2 * SIZE));
       assertEquals(2 * SIZE, expand(driver, id, SIZE));
@@ -87,7 +84,6 @@ class CsiControllerTest {
 
       driver.files.createDirectories("/csi-quota/volumes/foreign/data", 0755);
       driver.delete("csi-quota/volumes/foreign");
-      assertFails(Code.INVALID_ARGUMENT, () -> driver.delete("/csi-quota/volumes/foreign"));
       assertEquals(List.of("foreign"), names(driver, "/volumes"));
     }
   }

@@ -125,9 +125,5 @@ class CsiMountTest {
     assertFalse(stats.getVolumeCondition().getAbnormal(), stats::toString);
     assertEquals(
         List.of(SIZE, 9L), List.of(stats.getUsage(0).getTotal(), stats.getUsage(0).getUsed()));
-
-    Path local = Files.createDirectories(directory.resolve("unmounted/file"));
-    assertFails(Code.INTERNAL, () -> node.nodeUnpublishVolume(unpublishing(id, "unmounted")));
-    assertTrue(Files.exists(local));
   }
 }

@@ -184,7 +184,7 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
   }
 
   /// @param needed the least capacity that holds the contents; 0 if there are none
-  private static long capacity(CapacityRange range, long needed) {
+  static long capacity(CapacityRange range, long needed) {
     long bytes = Math.max(range.getRequiredBytes(), needed);
     if (bytes == 0) {
       return fits(range, DEFAULT_BYTES) ? DEFAULT_BYTES : range.getLimitBytes();

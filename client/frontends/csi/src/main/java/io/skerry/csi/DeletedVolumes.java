@@ -38,7 +38,7 @@ record DeletedVolumes(FileSystem files, String directory) {
     }
   }
 
-  private static boolean isExpired(String name, Instant now) {
+  static boolean isExpired(String name, Instant now) {
     try {
       Instant deleted = TIME.parse(name.substring(name.indexOf('@') + 1), Instant::from);
       return deleted.plus(RETENTION).isBefore(now);
