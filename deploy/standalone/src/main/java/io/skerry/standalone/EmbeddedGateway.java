@@ -32,6 +32,8 @@ final class EmbeddedGateway implements AutoCloseable {
   private final String name;
   private final Path configFile;
   private final Launcher launcher;
+  private final Duration retryDelay;
+  private final Duration startTimeout;
   private final CompletableFuture<String> firstAttempt = new CompletableFuture<>();
   private final Thread starter =
       Thread.ofPlatform().daemon().name("gateway-start").unstarted(this::run);
@@ -44,16 +46,23 @@ final class EmbeddedGateway implements AutoCloseable {
 
   /// @param awaitReady waits for at most the given time
   /// @param address tells the user how to reach the service
-  private record Service(Runnable stop, Predicate<Duration> awaitReady, String address) {}
+  record Service(Runnable stop, Predicate<Duration> awaitReady, String address) {}
 
-  private interface Launcher {
+  interface Launcher {
     Service launch() throws IOException;
   }
 
   private EmbeddedGateway(String name, Path configFile, Launcher launcher) {
+    this(name, configFile, launcher, RETRY_DELAY, START_TIMEOUT);
+  }
+
+  EmbeddedGateway(
+      String name, Path configFile, Launcher launcher, Duration retryDelay, Duration startTimeout) {
     this.name = name;
     this.configFile = configFile;
     this.launcher = launcher;
+    this.retryDelay = retryDelay;
+    this.startTimeout = startTimeout;
   }
 
   /// Returns the enabled services, which have not been started.
@@ -117,7 +126,7 @@ final class EmbeddedGateway implements AutoCloseable {
   String awaitStart() {
     return firstAttempt
         .completeOnTimeout(
-            "The " + name + " is still starting.", START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            "The " + name + " is still starting.", startTimeout.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
@@ -146,7 +155,7 @@ final class EmbeddedGateway implements AutoCloseable {
   private String attempt() throws IOException {
     Service service = launcher.launch();
     if (keep(service)) {
-      boolean _ = service.awaitReady().test(START_TIMEOUT);
+      boolean _ = service.awaitReady().test(startTimeout);
     } else {
       service.stop().run();
     }
@@ -160,7 +169,7 @@ final class EmbeddedGateway implements AutoCloseable {
 
   private boolean awaitRetry() {
     try {
-      Thread.sleep(RETRY_DELAY);
+      Thread.sleep(retryDelay);
       return !isClosed();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

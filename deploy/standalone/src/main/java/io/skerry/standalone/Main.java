@@ -92,13 +92,13 @@ public final class Main {
   private final ProcessEnvironment environment = ProcessEnvironment.ofProcess();
   private volatile Optional<StandaloneServer> server = Optional.empty();
 
-  private Main() {}
+  Main() {}
 
   /// Runs the server until it receives a signal or fails.
   public static void main(String[] arguments) throws InterruptedException {
     Main main = new Main();
     try {
-      CommandLine parser = new CommandLine(main).setExpandAtFiles(false);
+      CommandLine parser = main.parser();
       parser.parseArgs(arguments);
       if (main.help) {
         parser.usage(System.out, CommandLine.Help.Ansi.OFF);
@@ -109,12 +109,25 @@ public final class Main {
     } catch (CommandLine.ParameterException e) {
       main.exit(ExitCode.USAGE, describe(e) + " (see: skerry server standalone --help)");
     } catch (IOException | RuntimeException e) {
-      boolean usage = e instanceof ProvisionException refusal && refusal.isUsage();
-      main.exit(usage ? ExitCode.USAGE : ExitCode.SOFTWARE, describe(e));
+      main.exit(exitCode(e), describe(e));
     }
   }
 
-  private static String describe(Throwable failure) {
+  CommandLine parser() {
+    return new CommandLine(this).setExpandAtFiles(false);
+  }
+
+  StandaloneDirectory.Options options() {
+    return new StandaloneDirectory.Options(host, port, site, demo);
+  }
+
+  static int exitCode(Exception failure) {
+    return failure instanceof ProvisionException e && e.isUsage()
+        ? ExitCode.USAGE
+        : ExitCode.SOFTWARE;
+  }
+
+  static String describe(Throwable failure) {
     return switch (failure) {
       case CommandLine.UnmatchedArgumentException e ->
           e.getMessage()
@@ -147,10 +160,7 @@ public final class Main {
         new LocalDirectories(environment, warning -> print("skerry: warning: " + warning))
             .selectToStart(directory.map(Path::of));
     StandaloneServer opened =
-        new StandaloneServer(
-            layout,
-            new StandaloneDirectory.Options(host, port, site, demo),
-            reason -> exit(ExitCode.SOFTWARE, reason));
+        new StandaloneServer(layout, options(), reason -> exit(ExitCode.SOFTWARE, reason));
     server = Optional.of(opened);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> exit(ExitCode.OK, ""), "shutdown"));
     opened.start(!plainLoopback);

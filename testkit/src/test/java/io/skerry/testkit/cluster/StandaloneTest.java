@@ -18,11 +18,9 @@ import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.metadata.store.Directories;
 import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.health.NoticeCode;
-import io.skerry.proto.health.RefusalCode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.CredentialKind;
 import io.skerry.proto.types.Role;
-import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalGateway;
 import io.skerry.provision.local.LocalLayout;
@@ -163,13 +161,6 @@ class StandaloneTest {
     assertImpostorReceivesNothing(s3, endpoint);
     String health = cli().run(List.of("health", "--json", "--timeout", "1")).out();
     assertTrue(health.contains("\"code\":\"cluster-unreachable\""), health);
-    assertRefused(
-        RefusalCode.CONFIGURATION_INVALID,
-        "--host 127.0.0.1",
-        new Options(Optional.of("127.0.0.2"), Optional.empty(), Optional.empty(), false));
-    Path description = Files.move(dir().resolve("cluster.yaml"), home.resolve("saved"));
-    assertRefused(RefusalCode.DIRECTORY_FOREIGN, "not empty", STORED);
-    Files.move(description, dir().resolve("cluster.yaml"));
     try (StandaloneServer server = open(STORED);
         Skerry admin = connect()) {
       server.start();
@@ -245,30 +236,6 @@ class StandaloneTest {
         var _ = credentials.revoke(CredentialKind.DEVICE, gateway.id());
       }
     }
-  }
-
-  @Test
-  void aBusyPortIsRefusedBeforeItIsStored() throws IOException {
-    try (ServerSocket busy = new ServerSocket(ports.next(), 1, InetAddress.getLoopbackAddress())) {
-      assertRefused(RefusalCode.PORT_UNAVAILABLE, "--port", onPort(busy.getLocalPort()));
-    }
-    assertFalse(Files.exists(dir().resolve("cluster.yaml")));
-  }
-
-  @Test
-  void aPreReleaseDirectoryIsRefusedAndLeftUnchanged() throws IOException {
-    Path file = Files.createDirectories(dir()).resolve("cluster.yaml");
-    Files.writeString(file, "cluster: old\n");
-    assertRefused(RefusalCode.FORMAT_INCOMPATIBLE, "incompatible version", STORED);
-    assertEquals("cluster: old\n", Files.readString(file));
-    try (var entries = Files.list(dir())) {
-      assertEquals(List.of(file), entries.toList());
-    }
-  }
-
-  private void assertRefused(RefusalCode code, String reason, Options options) {
-    String line = assertThrows(ProvisionException.class, () -> open(options)).toString();
-    assertTrue(line.contains(reason) && code.isTagOf(line), line);
   }
 
   private void join(String name) throws IOException {
