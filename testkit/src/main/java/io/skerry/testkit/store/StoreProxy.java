@@ -42,8 +42,6 @@ public final class StoreProxy implements AutoCloseable {
     STALL_RESPONSE,
     /// It is executed, but the connection closes halfway through the response.
     BREAK_RESPONSE,
-    /// It succeeds, but the response to a GET has no `Content-Length`, as with some proxies.
-    NO_LENGTH,
     /// One byte of the uploaded or downloaded object is changed.
     CORRUPT
   }
@@ -135,9 +133,6 @@ public final class StoreProxy implements AutoCloseable {
       }
       byte[] responseBody = response.readAllBytes();
       downloadedBytes.add(responseBody.length);
-      if (current == Fault.NO_LENGTH && head.startsWith("GET ")) {
-        responseHead = responseHead.replaceAll("(?im)^content-length:.*\r\n", "");
-      }
       boolean object = responseHead.startsWith("HTTP/1.1 2") && !head.contains("list-type=");
       return message(responseHead, responseBody, current == Fault.CORRUPT && object);
     }

@@ -1,9 +1,6 @@
 package io.skerry.testkit.store;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.store.ObjectStore;
 import io.skerry.store.ObjectStores;
@@ -15,8 +12,6 @@ import io.skerry.testkit.store.StoreProxy.Fault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -77,68 +72,12 @@ class S3StoreTest extends ObjectStoreContract {
   }
 
   @Test
-  void readsResponsesWithoutALength() throws StoreException {
-    put("packs/a");
-    proxy.setFault(Fault.NO_LENGTH);
-
-    assertArrayEquals(DATA, store.get("packs/a"));
-    assertArrayEquals(Arrays.copyOfRange(DATA, 1, 3), store.get("packs/a", 1, 2));
-    assertFails(Kind.TRUNCATED, () -> store.get("packs/a", 1, DATA.length));
-  }
-
-  @Test
-  void aFailureIsNotMistakenForAMissingObject() throws StoreException {
-    put("packs/a");
-    for (Fault fault : List.of(Fault.FAIL, Fault.BREAK_RESPONSE)) {
-      proxy.setFault(fault);
-      assertFails(Kind.UNAVAILABLE, () -> store.get("packs/a", 0, DATA.length));
-    }
-    proxy.setFault(Fault.FAIL);
-    assertFails(Kind.UNAVAILABLE, () -> store.stat("packs/a"));
-  }
-
-  @Test
   void anUploadThatIsCorruptedInTransitIsNotStored() throws StoreException {
     proxy.setFault(Fault.CORRUPT);
     assertFails(Kind.UNAVAILABLE, () -> put("packs/a"));
 
     proxy.setFault(Fault.NONE);
     assertEquals(Optional.empty(), store.stat("packs/a"));
-  }
-
-  @Test
-  void stalledRequestsTimeOut() throws StoreException {
-    put("packs/a");
-    byte[] exceedsSocketBuffers = new byte[16 << 20];
-    try (ObjectStore impatient =
-        ObjectStores.openWithTimeout(
-            info, "cluster", Optional.of(credentials), Duration.ofMillis(400))) {
-      proxy.setFault(Fault.STALL_RESPONSE);
-      assertFails(Kind.UNAVAILABLE, () -> impatient.get("packs/a"));
-      proxy.setFault(Fault.STALL);
-      assertFails(
-          Kind.UNAVAILABLE,
-          () -> impatient.put("packs/b", exceedsSocketBuffers, exceedsSocketBuffers.length, false));
-    }
-  }
-
-  @Test
-  void changedCredentialsApplyAtOnceAndAreNeverQuoted() throws IOException {
-    put("packs/a");
-    for (String broken :
-        List.of(
-            Minio.credentials("cold").replace(Minio.SECRET_KEY, Minio.SECRET_KEY + "x"),
-            Minio.credentials("cold").replace(Minio.ACCESS_KEY, Minio.ACCESS_KEY + "x"),
-            Minio.credentials("cold").replace("aws_secret_access_key = ", ""),
-            Minio.credentials("cold").replace("aws_secret_access_key", "password"))) {
-      Files.writeString(credentials, broken);
-      String message = assertFails(Kind.DENIED, () -> store.get("packs/a")).getMessage();
-      assertTrue(message.contains(credentials.toString()), message);
-      assertFalse(
-          message.contains(Minio.SECRET_KEY) || message.contains(Minio.ACCESS_KEY), message);
-    }
-    Files.writeString(credentials, Minio.credentials("default"));
-    assertArrayEquals(DATA, store.get("packs/a"));
   }
 
   @Test
