@@ -2,12 +2,9 @@ package io.skerry.metadata.leader;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -30,30 +27,13 @@ class PeriodicTaskRunnerTest {
   }
 
   @Test
-  void periodicTaskKeepsRunningAfterFailures() throws InterruptedException {
-    CountDownLatch runs = new CountDownLatch(3);
-    runner.every(
-        TaskSchedule.always(Duration.ofMillis(20)),
-        "failing",
-        () -> {
-          runs.countDown();
-          throw new IllegalStateException("injected failure");
-        });
-    assertTrue(runs.await(20, TimeUnit.SECONDS));
-  }
-
-  @Test
-  void triggeredTaskRunsImmediately() throws InterruptedException {
-    Semaphore runs = new Semaphore(0);
-    Runnable trigger = runner.onTrigger(EVERY_SECOND, "triggered", runs::release);
-    long startNanos = System.nanoTime();
+  void triggeredTaskRunsImmediately() {
+    Runnable trigger = simulated.onTrigger(EVERY_SECOND, "triggered", () -> {});
     for (int round = 0; round < 20; round++) {
-      runs.drainPermits();
+      assertEquals(0, time.advance(Duration.ZERO).runs());
       trigger.run();
-      assertTrue(runs.tryAcquire(20, TimeUnit.SECONDS));
+      assertEquals(1, time.advance(Duration.ZERO).runs());
     }
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-    assertTrue(seconds < 10, "triggered runs waited for the regular interval: " + seconds + " s");
   }
 
   /// A trigger during a run must cause another run, because the current one may have missed the
@@ -85,23 +65,21 @@ class PeriodicTaskRunnerTest {
     }
     leave.release();
     leave.release(1_000);
-    await().atMost(Duration.ofSeconds(20)).until(() -> seen.get() == 50);
+    await().atMost(MINUTE).until(() -> seen.get() == 50);
     assertEquals(1, maxConcurrent.get());
   }
 
   @Test
-  void failedTriggeredTaskIsRetriedQuickly() throws InterruptedException {
-    CountDownLatch runs = new CountDownLatch(8);
+  void failedTriggeredTaskIsRetriedQuickly() {
     Runnable trigger =
-        runner.onTrigger(
+        simulated.onTrigger(
             EVERY_SECOND,
             "failing",
             () -> {
-              runs.countDown();
               throw new IllegalStateException("injected failure");
             });
     trigger.run();
-    assertTrue(runs.await(5, TimeUnit.SECONDS), "retries waited for the regular interval");
+    assertEquals(1 + 5, time.advance(HALF_SECOND).runs());
   }
 
   @Test
@@ -144,7 +122,7 @@ class PeriodicTaskRunnerTest {
   }
 
   @Test
-  void failingTaskIsNotSlowed() {
+  void failingTaskKeepsRunningAndIsNotSlowed() {
     simulated.every(
         TaskSchedule.afterChanges(HALF_SECOND),
         "failing",

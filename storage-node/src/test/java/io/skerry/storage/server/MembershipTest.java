@@ -71,7 +71,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MembershipTest {
   private static final int BLOCK = 64 * 1024;
   private static final int PG = 4;
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private Path directory;
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -153,7 +153,11 @@ final class MembershipTest {
     startNode(s1);
     TestChunkClient alice = alice(s1);
     TestChunk content = TestChunk.random(1, 1000, BLOCK);
-    alice.write(aliceCapability("s1", chunk(1), ChunkOperation.WRITE), content);
+    Runnable write =
+        () -> alice.write(aliceCapability("s1", chunk(1), ChunkOperation.WRITE), content);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> errorOf(write).isEmpty()); // a stall can end the short lease
     PresentedCapability read = aliceCapability("s1", chunk(1), ChunkOperation.READ);
 
     metadata.rejectHeartbeats(ErrorCode.UNAVAILABLE);

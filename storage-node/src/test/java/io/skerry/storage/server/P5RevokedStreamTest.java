@@ -95,17 +95,14 @@ final class P5RevokedStreamTest {
         server.awaitReady();
         alice.write(
             capability(metadata, 1, ChunkOperation.WRITE), TestChunk.random(1, 400 * BLOCK, BLOCK));
-        worker.read(readCapability(metadata, "worker/w1", 120_000), 0, 1); // opens the connection
         Iterator<ReadFrame> workerRead =
-            startRead(worker, readCapability(metadata, "worker/w1", 8_000), 400);
-        PresentedCapability read = readCapability(metadata, "user/alice", 8_000);
+            startRead(worker, readCapability(metadata, "worker/w1"), 400);
+        PresentedCapability read = readCapability(metadata, "user/alice");
         Iterator<ReadFrame> range = startRead(alice, read, 16);
         Iterator<ReadFrame> whole = startRead(alice, read, 400);
 
-        await()
-            .atMost(Duration.ofMinutes(1))
-            .untilAsserted(
-                () -> assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> alice.read(read, 0, 1)));
+        advanceClock(metadata, Duration.ofMinutes(3));
+        assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> alice.read(read, 0, 1));
 
         assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> whole.forEachRemaining(frame -> {}));
         range.forEachRemaining(frame -> {});
@@ -157,9 +154,9 @@ final class P5RevokedStreamTest {
   }
 
   private static PresentedCapability readCapability(
-      FakeMembershipService metadata, String principal, long millis) {
+      FakeMembershipService metadata, String principal) {
     ChunkId chunk = ChunkId.of(FakeMembershipService.INCARNATION, FakeMembershipService.GROUP, 1);
-    long expiresAt = System.currentTimeMillis() + millis;
+    long expiresAt = System.currentTimeMillis() + 120_000;
     return FakeMembershipService.sign(
         new Capability(
             chunk, 1, 1, ChunkOperation.READ, principal, metadata.nodeId("s1"), expiresAt));

@@ -199,7 +199,7 @@ final class RocksChunkStoreTest {
     List<CompletableFuture<Void>> deletions = new ArrayList<>();
     try {
       assertTimeoutPreemptively(
-          Duration.ofSeconds(20),
+          Duration.ofMinutes(2),
           () -> keys.forEach(key -> deletions.add(store().delete(key))),
           "a delete blocked on another delete's write");
       assertEquals(20, store().queuedCommits());

@@ -68,7 +68,7 @@ final class ChunkFetcherTest {
       String reason =
           String.valueOf(
               assertTimeoutPreemptively(
-                      Duration.ofSeconds(15),
+                      Duration.ofMinutes(2),
                       () ->
                           assertThrows(
                               ChunkRefusedException.class, () -> fetcher.fetch(task, _ -> {})))

@@ -14,7 +14,6 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.MetadataJoins;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -85,12 +84,11 @@ class FailoverTest {
   void requestsTimeOutWithoutQuorumAndResumeAfterRecovery(LocalCluster cluster) throws Exception {
     List<String> majority = List.of("m1", "m2");
     majority.stream().filter(name -> cluster.server(name).isAlive()).forEach(cluster::kill);
-    Duration limit = Duration.ofSeconds(6);
+    Duration limit = Duration.ofSeconds(3);
     try (Skerry alice = Skerry.connect(cluster.config("alice", "a").withCallTimeout(limit))) {
-      Instant before = Instant.now();
       SkerryException refused =
           assertThrows(SkerryException.class, () -> alice.files().createDirectory("/demo/x", 0755));
-      assertTrue(Duration.between(before, Instant.now()).compareTo(limit.multipliedBy(2)) < 0);
+      assertTrue(refused.toString().contains("within 3 s"), refused::toString);
       assertEquals(-1, String.valueOf(refused.getMessage()).indexOf('\n'));
 
       majority.forEach(cluster::restart);
@@ -98,9 +96,10 @@ class FailoverTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .ignoreExceptions()
-          .until(() -> alice.files().exists("/demo"));
-      alice.files().createDirectory("/demo/y", 0755);
-      assertTrue(alice.files().exists("/demo/y"));
+          .until(() -> {
+            alice.files().createDirectories("/demo/y", 0755);
+            return alice.files().exists("/demo/y");
+          });
     }
   }
 }

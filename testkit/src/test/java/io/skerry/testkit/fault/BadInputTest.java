@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,13 +124,10 @@ class BadInputTest {
       for (List<String> command : List.of(List.of("ls", "/demo"), List.of("mkdir", "/demo/m"))) {
         List<String> timed = new ArrayList<>(List.of("--timeout", "3"));
         timed.addAll(command);
-        Instant before = Instant.now();
         CliRun.Result result = cli.run(timed);
         assertEquals(1, result.exitCode(), result.toString());
         assertEquals(1, result.errorLines().size(), result.err());
-        assertTrue(
-            Duration.between(before, Instant.now()).compareTo(Duration.ofSeconds(15)) < 0,
-            command.toString());
+        assertTrue(result.err().contains("within 3 s"), result.err());
         assertTrue(result.err().contains("run skerry health"), result.err());
       }
       cli.assertReportsFailure(

@@ -27,7 +27,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +58,6 @@ class MountUnderFaultsTest {
   private static final int LARGE_FILE_SEGMENTS = 128;
 
   private static final int PAGE_BYTES = 4096;
-  private static final int CHANGES = 5;
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private Optional<LocalCluster> cluster = Optional.empty();
@@ -104,20 +102,15 @@ class MountUnderFaultsTest {
       Process reader = new ProcessBuilder("sha256sum", file.toString()).start();
       try (FileChannel open = FileChannel.open(file, StandardOpenOption.READ)) {
         await().atMost(TIMEOUT).until(() -> isBlockedOn(reader, file));
-        long[] latencies = new long[CHANGES];
-        for (int i = 0; i < CHANGES; i++) {
-          MountRequests.awaitCached(open, dir);
-          String mode = i % 2 == 0 ? "rw-r-----" : "rw-------";
-          long startNanos = System.nanoTime();
-          alice.files().setMode("/demo/hanging", i % 2 == 0 ? 0640 : 0600);
-          latencies[i] = System.nanoTime() - startNanos;
-          assertEquals(mode, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-        }
+        MountRequests.awaitAcknowledgedRecalls(
+            open,
+            dir,
+            round -> alice.files().setMode("/demo/hanging", round % 2 == 0 ? 0640 : 0600),
+            round ->
+                assertEquals(
+                    round % 2 == 0 ? "rw-r-----" : "rw-------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(file))));
         assertTrue(isBlockedOn(reader, file), "the read must still be blocked");
-        Arrays.sort(latencies);
-        assertTrue(
-            latencies[CHANGES / 2] < Duration.ofMillis(500).toNanos(),
-            "mutations waited for lease expiry");
       } finally {
         NODES.forEach(cluster.orElseThrow()::resume);
       }

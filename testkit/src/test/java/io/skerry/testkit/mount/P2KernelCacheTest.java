@@ -14,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
@@ -59,18 +58,11 @@ class P2KernelCacheTest extends MountFixture {
     Path dir = mount("one").dir();
     Files.write(dir.resolve("file"), bytes(100));
     try (FileChannel open = FileChannel.open(dir.resolve("file"), READ)) {
-      MountRequests.awaitCached(open, dir);
-      long[] latencies = new long[5];
-      for (int round = 1; round <= latencies.length; round++) {
-        MountRequests.awaitCached(open, dir);
-        long startNanos = System.nanoTime();
-        files().truncate(remote + "/file", 100 + round);
-        latencies[round - 1] = System.nanoTime() - startNanos;
-        assertEquals(100 + round, open.size());
-      }
-      Arrays.sort(latencies);
-      long median = latencies[latencies.length / 2]; // the median ignores outliers
-      assertTrue(median < Duration.ofMillis(500).toNanos(), "mutations waited for lease expiry");
+      MountRequests.awaitAcknowledgedRecalls(
+          open,
+          dir,
+          round -> files().truncate(remote + "/file", 100 + round),
+          round -> assertEquals(100 + round, open.size()));
     }
   }
 

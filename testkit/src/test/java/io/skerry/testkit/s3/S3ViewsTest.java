@@ -2,6 +2,7 @@ package io.skerry.testkit.s3;
 
 import static io.skerry.testkit.s3.TestGateway.assertError;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -366,13 +367,9 @@ class S3ViewsTest {
                 .cluster()
                 .credentials()
                 .createS3Key("", "", Duration.ofSeconds(4), TokenScope.FULL))) {
-      assertError(
-          "InvalidAccessKeyId",
-          () -> {
-            for (long end = System.nanoTime() + 20_000_000_000L; System.nanoTime() < end; ) {
-              keys(client, "");
-            }
-          });
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertError("InvalidAccessKeyId", () -> keys(client, "")));
     }
   }
 

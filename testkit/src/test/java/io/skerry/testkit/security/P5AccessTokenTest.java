@@ -79,13 +79,19 @@ class P5AccessTokenTest {
           Instant beforeExpiry = created.status().expires().orElseThrow().minusSeconds(2);
           AtomicInteger offset = new AtomicInteger();
           await()
-              .atMost(SHORT_TTL)
+              .atMost(SHORT_TTL.plus(REVOCATION_BOUND))
               .pollInterval(Duration.ofMillis(100))
+              // A request that a stall delays until the token expires may fail.
+              .ignoreExceptionsMatching(
+                  e -> e instanceof SkerryException && Instant.now().isAfter(beforeExpiry))
               .until(() -> {
+                if (Instant.now().isAfter(beforeExpiry)) {
+                  return true;
+                }
                 assertEquals("alice", client.files().stat("/demo/by-token").owner());
                 int next = offset.addAndGet(70_001) % LENGTH;
                 assertEquals(1, reader.read(next, new byte[1], 0, 1));
-                return Instant.now().isAfter(beforeExpiry);
+                return false;
               });
           awaitRefused(() -> client.files().stat("/demo/by-token"));
           // Storage nodes reject the handshake on new connections and the request on existing ones.

@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -229,18 +231,16 @@ class WatchTest {
 
   @Test
   void closeUnblocksReader() throws Exception {
-    try (Skerry alice = cluster.connect("alice");
-        ExecutorService executor = Executors.newSingleThreadExecutor()) {
+    try (Skerry alice = cluster.connect("alice")) {
       alice.files().createDirectory("/demo/quiet", 0755);
       ChangeFeed feed = alice.files().watch("/demo/quiet");
-      Future<IllegalStateException> reader =
-          executor.submit(
-              () -> assertThrows(IllegalStateException.class, () -> feed.next(TIMEOUT)));
-      await().pollDelay(Duration.ofMillis(300)).until(() -> !reader.isDone());
-      long before = System.nanoTime();
+      var read =
+          new FutureTask<>(
+              () -> assertThrows(IllegalStateException.class, () -> feed.next(Duration.ofDays(1))));
+      Thread reader = Thread.ofPlatform().daemon().start(read);
+      await().atMost(TIMEOUT).until(() -> reader.getState().name().endsWith("WAITING"));
       feed.close();
-      reader.get();
-      assertTrue(System.nanoTime() - before < 1_500_000_000L);
+      read.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// A token bucket that holds one second's worth, and divides its rate equally among the users who
 /// wait. Rates are per second and are passed with each call, so a change applies at once.
@@ -21,6 +22,8 @@ final class RateLimiter {
   private static final int MAX_CREDITS = 16_384;
   private static final int MAX_CREDITS_PER_USER = 2_048;
 
+  private final LongSupplier nanoClock;
+  private final Sleeper sleeper;
   private final FairQueue<Waiter> waiters = new FairQueue<>(Integer.MAX_VALUE, Waiter::user);
 
   /// The tokens that large requests have collected so far, by user and request, oldest first.
@@ -28,12 +31,26 @@ final class RateLimiter {
 
   private int creditCount;
   private double tokens = Double.MAX_VALUE;
-  private long refilledNanos = System.nanoTime();
+  private long refilledNanos;
 
   /// Whether a caller is waiting for tokens. The others wait for their turn.
   private boolean turnTaken;
 
   private record Waiter(String user, CountDownLatch turn) {}
+
+  interface Sleeper {
+    void sleep(long nanos) throws InterruptedException;
+  }
+
+  RateLimiter() {
+    this(System::nanoTime, TimeUnit.NANOSECONDS::sleep);
+  }
+
+  RateLimiter(LongSupplier nanoClock, Sleeper sleeper) {
+    this.nanoClock = nanoClock;
+    this.sleeper = sleeper;
+    this.refilledNanos = nanoClock.getAsLong();
+  }
 
   /// Takes tokens if they are available and nobody is waiting.
   synchronized boolean tryAcquire(long rate, long wanted) {
@@ -43,7 +60,7 @@ final class RateLimiter {
   }
 
   private double refill(long rate) {
-    long now = System.nanoTime();
+    long now = nanoClock.getAsLong();
     tokens = Math.min((double) rate, tokens + rate * ((now - refilledNanos) / 1e9));
     refilledNanos = now;
     return tokens;
@@ -54,9 +71,9 @@ final class RateLimiter {
   /// @param request identifies the request in later attempts
   /// @return false if it needs another attempt
   boolean collect(long rate, String user, Object request, long total) {
-    long deadline = System.nanoTime() + MAX_WAIT_NANOS;
+    long deadline = nanoClock.getAsLong() + MAX_WAIT_NANOS;
     long collected = withdraw(user, request);
-    while (collected < total && System.nanoTime() - deadline < 0) {
+    while (collected < total && nanoClock.getAsLong() - deadline < 0) {
       collected += acquire(rate, user, total - collected, deadline);
     }
     if (collected != total) {
@@ -90,7 +107,7 @@ final class RateLimiter {
 
   /// Blocks for one turn, and returns the number of tokens taken; 0 if the turn did not come.
   long acquire(long rate, String user, long wanted) {
-    return acquire(rate, user, wanted, System.nanoTime() + MAX_WAIT_NANOS);
+    return acquire(rate, user, wanted, nanoClock.getAsLong() + MAX_WAIT_NANOS);
   }
 
   private long acquire(long rate, String user, long wanted, long deadline) {
@@ -107,7 +124,7 @@ final class RateLimiter {
       missing = Math.min(-tokens, (double) taken);
     }
     try {
-      TimeUnit.NANOSECONDS.sleep((long) (missing / rate * 1e9));
+      sleeper.sleep((long) (missing / rate * 1e9));
       return taken;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -126,7 +143,7 @@ final class RateLimiter {
       }
     }
     try {
-      if (waiter.turn().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+      if (waiter.turn().await(deadline - nanoClock.getAsLong(), TimeUnit.NANOSECONDS)) {
         return true;
       }
     } catch (InterruptedException e) {

@@ -11,12 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Asserts only upper bounds on rates, which a slow machine cannot violate.
+/// With the real clock, asserts only upper bounds on rates, which a slow machine cannot violate.
 @Timeout(60)
 final class RateLimiterTest {
   private static final long RATE = 1_000;
 
   private final RateLimiter limiter = new RateLimiter();
+  private final AtomicLong nanos = new AtomicLong();
+  private final RateLimiter simulated = new RateLimiter(nanos::get, nanos::addAndGet);
 
   @Test
   void burstIsOneSecond() {
@@ -26,12 +28,9 @@ final class RateLimiterTest {
 
   @Test
   void largeRequestKeepsItsProgressBetweenAttempts() {
-    long start = System.nanoTime();
-    assertFalse(limiter.collect(RATE, "alice", "request", 2_400));
-    while (!limiter.collect(RATE, "alice", "request", 2_400)) {
-      // Without progress, this would never end.
-    }
-    assertTrue(System.nanoTime() - start >= 1.39e9);
+    assertFalse(simulated.collect(RATE, "alice", "request", 2_400));
+    assertTrue(simulated.collect(RATE, "alice", "request", 2_400));
+    assertEquals(1.4, nanos.get() / 1e9, 0.01);
   }
 
   @Test
@@ -67,12 +66,12 @@ final class RateLimiterTest {
   /// At one token per second, only the deposit can satisfy the request.
   @Test
   void anotherUserCanNeitherTakeNorDisplaceCollectedTokens() {
-    limiter.deposit("alice", "request", 1_000);
+    simulated.deposit("alice", "request", 1_000);
     for (int i = 0; i < 100_000; i++) {
-      limiter.deposit("bob", i, 1);
+      simulated.deposit("bob", i, 1);
     }
 
-    assertFalse(limiter.collect(1, "bob", "request", 1_000));
-    assertTrue(limiter.collect(1, "alice", "request", 1_000));
+    assertFalse(simulated.collect(1, "bob", "request", 1_000));
+    assertTrue(simulated.collect(1, "alice", "request", 1_000));
   }
 }

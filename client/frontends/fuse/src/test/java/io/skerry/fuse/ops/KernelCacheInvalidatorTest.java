@@ -109,7 +109,7 @@ final class KernelCacheInvalidatorTest {
   @Test
   void retriesWhileLookupReplyIsInFlight() throws Exception {
     Node file = file("f", 12);
-    file.grantCaching(System.nanoTime() + Duration.ofSeconds(20).toNanos());
+    file.grantCaching(System.nanoTime() + Duration.ofHours(1).toNanos());
     kernel.rejections = 5;
     invalidator.invalidate("demo", List.of(12L));
     assertEquals(6, kernel.notified.size());

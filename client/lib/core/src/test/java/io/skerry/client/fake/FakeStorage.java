@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,6 +77,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
   private final int node;
   private final Map<ChunkId, StoredChunk> chunks = new ConcurrentHashMap<>();
   private final AtomicInteger reads = new AtomicInteger();
+  private final Set<Object> readStarts = ConcurrentHashMap.newKeySet();
   private final AtomicInteger largeReads = new AtomicInteger();
   private final AtomicInteger rejectedWrites = new AtomicInteger();
   private final AtomicInteger corruptionReports = new AtomicInteger();
@@ -154,6 +156,11 @@ public final class FakeStorage extends ChunkServiceImplBase {
 
   public int reads() {
     return reads.get();
+  }
+
+  /// Returns the positions at which reads began, as values that can only be compared.
+  public Set<Object> readStarts() {
+    return Set.copyOf(readStarts);
   }
 
   /// Returns the number of reads served that requested more than 1 MiB.
@@ -323,6 +330,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
       response.onCompleted();
       return;
     }
+    readStarts.add(List.of(request.getCapability().getChunk(), request.getFirstBlock()));
     reads.incrementAndGet();
     onRead.run();
     StoredChunk stored = chunks.get(request.getCapability().getChunk());

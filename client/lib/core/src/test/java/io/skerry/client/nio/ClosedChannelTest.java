@@ -25,11 +25,11 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,8 +51,9 @@ final class ClosedChannelTest {
   @BeforeEach
   void start() throws Exception {
     cluster = new FakeCluster();
-    fileSystem =
-        FileSystems.newFileSystem(URI.create("skerry://fake/"), Map.of("client", cluster.config()));
+    // A read that is not aborted never ends.
+    var config = cluster.config().withCallTimeout(Duration.ofDays(1));
+    fileSystem = FileSystems.newFileSystem(URI.create("skerry://fake/"), Map.of("client", config));
     file = fileSystem.getPath("/demo/file");
     try (FileWriter writer =
         cluster.skerry().files().create("/demo/file", CreateOptions.defaults())) {
@@ -97,8 +98,7 @@ final class ClosedChannelTest {
   }
 
   private static Throwable failure(CompletableFuture<Void> result) {
-    ExecutionException failed =
-        assertThrows(ExecutionException.class, () -> result.get(4, TimeUnit.SECONDS));
+    ExecutionException failed = assertThrows(ExecutionException.class, result::get);
     return Objects.requireNonNull(failed.getCause());
   }
 

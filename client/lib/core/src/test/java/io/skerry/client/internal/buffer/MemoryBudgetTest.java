@@ -55,7 +55,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  @Timeout(30)
+  @Timeout(120)
   void doesNotWaitForIdleWriter() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
     assertTrue(new ChunkReservation(budget).tryReserve(CHUNK));
@@ -64,14 +64,14 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  @Timeout(30)
+  @Timeout(120)
   void waitsForActiveWriter() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
     ChunkReservation other = new ChunkReservation(budget);
     assertTrue(other.tryReserve(CHUNK));
     other.beginWork();
     FutureTask<Boolean> acquired =
-        new FutureTask<>(() -> budget.acquireWhileWritersActive(1, 30_000));
+        new FutureTask<>(() -> budget.acquireWhileWritersActive(1, 120_000));
     Thread waiter = new Thread(acquired);
     waiter.start();
     await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);

@@ -8,6 +8,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.ReadRange;
+import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeStorage;
@@ -94,15 +95,20 @@ final class VectoredReadTest {
     cluster.storages().forEach(storage -> storage.setBehavior(Behavior.UNRESPONSIVE));
 
     FutureTask<Boolean> read;
-    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+    try (Skerry patient = Skerry.connect(cluster.config().withCallTimeout(Duration.ofDays(1)));
+        FileReader reader = patient.files().open(PATH)) {
       read =
           new FutureTask<>(() -> {
             reader.read(ranges);
             return true;
           });
       new Thread(read).start();
-      // One range causes at most three requests in the first 5 s, so a fourth proves parallelism.
-      await().atMost(Duration.ofSeconds(5)).until(() -> reads() >= ranges.size());
+      // No range ever completes, so a sequential reader would request only the first.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() ->
+              cluster.storages().stream().flatMap(it -> it.readStarts().stream()).distinct().count()
+                  == ranges.size());
     }
 
     assertThrows(ExecutionException.class, read::get);

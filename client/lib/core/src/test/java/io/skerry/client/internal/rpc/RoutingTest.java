@@ -37,6 +37,9 @@ import org.junit.jupiter.api.Timeout;
 /// Tests leader discovery and retries against two fake metadata servers.
 @Timeout(60)
 final class RoutingTest {
+  /// A call that waits for this timeout exceeds that of the test.
+  private static final Duration FOREVER = Duration.ofDays(1);
+
   private final TestAuthority ca = new TestAuthority();
   private final FakeNamespaceService service = new FakeNamespaceService();
   private final FakeNamespaceService otherService = new FakeNamespaceService();
@@ -170,13 +173,19 @@ final class RoutingTest {
   }
 
   @Test
-  void unresponsiveServerCostsOneAttempt() throws Exception {
+  void unresponsiveServerDoesNotConsumeTheDeadline() throws Exception {
     service.stopResponding();
-    long begin = System.nanoTime();
-    try (Skerry skerry = Skerry.connect(config(server.address(), other.address()))) {
+    ClientConfig patient = config(server.address(), other.address()).withCallTimeout(FOREVER);
+    try (Skerry skerry = Skerry.connect(patient)) {
       assertEquals(7, skerry.files().stat("/demo/d").inode());
     }
-    assertTrue(System.nanoTime() - begin < Duration.ofSeconds(10).toNanos());
+  }
+
+  @Test
+  void unresponsiveServerCostsOneAttempt() {
+    LeaderSearch search = new LeaderSearch(new ArrayList<>(List.of("hung", "leader")));
+    search.recordFailure(search.next(), RetryDecision.of(Status.DEADLINE_EXCEEDED.asException()));
+    assertEquals("leader", search.next());
   }
 
   @Test
@@ -299,12 +308,10 @@ final class RoutingTest {
             TestAuthority.CLUSTER,
             List.of(server.address()),
             new TestAuthority().identity(Role.USER, "alice"));
-    long begin = System.nanoTime();
-    try (Skerry skerry = Skerry.connect(untrusted)) {
+    try (Skerry skerry = Skerry.connect(untrusted.withCallTimeout(FOREVER))) {
       SkerryException e = assertThrows(SkerryException.class, () -> skerry.files().stat("/demo/a"));
       assertEquals(ErrorCode.UNAUTHENTICATED, e.errorCode());
     }
-    assertTrue(System.nanoTime() - begin < Duration.ofSeconds(20).toNanos());
   }
 
   @Test

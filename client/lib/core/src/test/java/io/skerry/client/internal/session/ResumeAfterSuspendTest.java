@@ -123,6 +123,22 @@ final class ResumeAfterSuspendTest {
   }
 
   @Test
+  void retriesEndAtTheCallTimeout() {
+    MetadataRouter router = router(Optional.empty());
+    assertTrue(router.deadline().timeRemaining(TimeUnit.SECONDS) <= 30);
+    // Each request takes half of the timeout.
+    Deadline deadline =
+        CallDeadline.deadline(
+            router.callTimeout(),
+            () -> TimeUnit.SECONDS.toNanos(15L * service.requestIds().size()));
+    service.failNext(Status.UNAVAILABLE.asRuntimeException());
+    service.failNext(Status.UNAVAILABLE.asRuntimeException());
+
+    assertThrows(CallFailedException.class, () -> createDirectory(router, deadline));
+    assertEquals(2, service.requestIds().size());
+  }
+
+  @Test
   void processPauseExtendsDeadlineOnce() throws Exception {
     Deadline deadline =
         CallDeadline.deadline(

@@ -142,6 +142,16 @@ final class ChunkUploadTest {
         Set.of(), fixture.nodes().suspects(), "a node reported as down must not become suspect");
   }
 
+  /// The straggler timeout applies, and not the longer one for a replica that the quorum needs.
+  @Test
+  void p1UnresponsiveNodeIsDroppedAsAStraggler() throws Exception {
+    fixture.storage(2).setBehavior(Behavior.UNRESPONSIVE);
+    fixture.nodes().markSuspect(fixture.member(2, "a", /* up= */ true));
+    ChunkUpload upload = start(TWO_REPLICAS, /* secondIsUp= */ true);
+    assertEquals(List.of(1, 3), store(upload));
+    assertEquals("s2: timed out waiting for the receipt", upload.failures());
+  }
+
   @Test
   void waitingForAllReplicasIncludesRecoveredNode() throws Exception {
     assertEquals(List.of(1, 2, 3), store(start(ALL_REPLICAS, /* secondIsUp= */ false)));

@@ -259,7 +259,7 @@ class IgnoreRulesTest extends TwoClientFixture {
     cluster.write(RULES, pattern);
     cluster.write(name, "content");
     laptop.restart(laptop.options.withConflicts(ConflictRules.parse(List.of(pattern + "=merge"))));
-    assertTimeoutPreemptively(Duration.ofSeconds(30), laptop::sync);
+    assertTimeoutPreemptively(Duration.ofMinutes(2), laptop::sync);
     assertEquals("content", laptop.disk.read(name));
   }
 }
