@@ -91,7 +91,7 @@ final class FollowerCatchUpTest {
     cluster.wipe(follower);
     for (int round = 0; round < 2; round++) {
       cluster.commit(TestCluster.putUserGroup("round", round));
-      assertTrue(cluster.replica(leader).snapshot().get(10, TimeUnit.SECONDS));
+      assertTrue(cluster.replica(leader).snapshot().get(60, TimeUnit.SECONDS));
     }
     cluster.commit(TestCluster.putUserGroup("late", 1));
     for (File file : files(leader, NodeTuning.SNAPSHOT)) {

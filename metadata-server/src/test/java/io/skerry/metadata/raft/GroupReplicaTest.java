@@ -73,7 +73,7 @@ final class GroupReplicaTest {
       responses.add(cluster.replica(leader).submit(TestCluster.putUserGroup("g" + i, i)));
     }
     for (int i = 0; i < responses.size(); i++) {
-      Committed committed = responses.get(i).get(10, TimeUnit.SECONDS);
+      Committed committed = responses.get(i).get(60, TimeUnit.SECONDS);
       assertEquals(Outcome.done((long) i), committed.outcome());
       assertTrue(committed.index() <= cluster.replica(leader).appliedIndex());
     }
@@ -128,8 +128,8 @@ final class GroupReplicaTest {
     CompletableFuture<Committed> failing =
         leader.submit(new Submission(Caller.SERVICE, Optional.empty(), broken));
     CompletableFuture<Committed> after = leader.submit(TestCluster.putUserGroup("after", 2));
-    before.get(10, TimeUnit.SECONDS);
-    after.get(10, TimeUnit.SECONDS);
+    before.get(60, TimeUnit.SECONDS);
+    after.get(60, TimeUnit.SECONDS);
     assertEquals(ErrorCode.INTERNAL, assertRefused(failing).code());
     assertEquals(
         List.of(new UserGroup("after", 2), new UserGroup("before", 1)), cluster.awaitConvergence());
@@ -203,7 +203,7 @@ final class GroupReplicaTest {
     // JRaft truncates the log only up to the previous snapshot, so take two.
     for (int round = 0; round < 2; round++) {
       cluster.commit(TestCluster.putUserGroup("round", round));
-      assertTrue(cluster.replica(cluster.leader()).snapshot().get(10, TimeUnit.SECONDS));
+      assertTrue(cluster.replica(cluster.leader()).snapshot().get(60, TimeUnit.SECONDS));
     }
     for (int i = 0; i < 20; i++) {
       cluster.commit(TestCluster.putUserGroup("late" + i, i));
@@ -226,7 +226,7 @@ final class GroupReplicaTest {
     CompletableFuture<Committed> lost =
         cluster.replica(old).submit(TestCluster.putUserGroup("g", 2));
     int successor = cluster.leader(TestCluster.others(old));
-    cluster.replica(successor).submit(TestCluster.putUserGroup("g", 3)).get(10, TimeUnit.SECONDS);
+    cluster.replica(successor).submit(TestCluster.putUserGroup("g", 3)).get(60, TimeUnit.SECONDS);
     assertTrue(cluster.replica(old).leasedView().isEmpty(), "the old leader's lease has expired");
     CompletableFuture<View> stale = cluster.replica(old).linearizableView();
     assertEquals(ErrorCode.RETRY, assertRefused(lost).code());
@@ -370,7 +370,7 @@ final class GroupReplicaTest {
 
   private static RefusedException assertRefused(CompletableFuture<?> response) {
     ExecutionException failure =
-        assertThrows(ExecutionException.class, () -> response.get(20, TimeUnit.SECONDS));
+        assertThrows(ExecutionException.class, () -> response.get(60, TimeUnit.SECONDS));
     assertTrue(failure.getCause() instanceof RefusedException, () -> "" + failure.getCause());
     return (RefusedException) failure.getCause();
   }

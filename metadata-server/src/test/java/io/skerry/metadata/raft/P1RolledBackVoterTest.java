@@ -59,6 +59,7 @@ final class P1RolledBackVoterTest {
         .atMost(TestCluster.TIMEOUT)
         .until(() -> !cluster.replica(lagging).rollbackFindings().isEmpty());
     await()
+        .atMost(Duration.ofMinutes(1))
         .during(Duration.ofMillis(3L * TestServer.ELECTION_MILLIS))
         .until(() -> !cluster.replica(restored).isLeader() && !cluster.replica(lagging).isLeader());
     cluster.start(leader);

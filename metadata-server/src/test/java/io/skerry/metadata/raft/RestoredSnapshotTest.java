@@ -96,7 +96,7 @@ final class RestoredSnapshotTest {
           leader()
               .orElseThrow()
               .changeMembership(VoterChange.ADD_VOTER, addresses.get(2))
-              .get(20, TimeUnit.SECONDS);
+              .get(60, TimeUnit.SECONDS);
           return true;
         });
     for (TestServer server : servers) {

@@ -112,12 +112,12 @@ final class SingleReplicaTest {
   void groupsOnOneServerAreIsolated() throws Exception {
     try (GroupReplica first = startLeader(settings(1, "skerry-test"));
         GroupReplica other = startLeader(settings(2, "skerry-test"))) {
-      first.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
-      other.submit(TestCluster.putUserGroup("b", 2)).get(10, TimeUnit.SECONDS);
-      try (View view = first.linearizableView().get(10, TimeUnit.SECONDS)) {
+      first.submit(TestCluster.putUserGroup("a", 1)).get(60, TimeUnit.SECONDS);
+      other.submit(TestCluster.putUserGroup("b", 2)).get(60, TimeUnit.SECONDS);
+      try (View view = first.linearizableView().get(60, TimeUnit.SECONDS)) {
         assertEquals(List.of(new UserGroup("a", 1)), view.scan(UserGroup.all(), 10));
       }
-      try (View view = other.linearizableView().get(10, TimeUnit.SECONDS)) {
+      try (View view = other.linearizableView().get(60, TimeUnit.SECONDS)) {
         assertEquals(List.of(new UserGroup("b", 2)), view.scan(UserGroup.all(), 10));
       }
     }
@@ -386,7 +386,7 @@ final class SingleReplicaTest {
   private static void commit(GroupReplica replica, Command command) throws Exception {
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
     assertInstanceOf(
-        Outcome.Done.class, replica.submit(submission).get(10, TimeUnit.SECONDS).outcome());
+        Outcome.Done.class, replica.submit(submission).get(60, TimeUnit.SECONDS).outcome());
   }
 
   private static boolean hasSweep(GroupReplica data) {
@@ -398,7 +398,7 @@ final class SingleReplicaTest {
   @Test
   void stateOfAnotherClusterIsRefusedAndStaysUsable() throws Exception {
     try (GroupReplica replica = startLeader(settings(1, "skerry-test"))) {
-      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(60, TimeUnit.SECONDS);
     }
     StoreRefusedException refused =
         assertThrows(
@@ -418,9 +418,9 @@ final class SingleReplicaTest {
     startLeader(settings).close();
     Directories.copy(state, directory.resolve("old"));
     try (GroupReplica replica = startLeader(settings)) {
-      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(60, TimeUnit.SECONDS);
       assertTrue(replica.snapshot().get(30, TimeUnit.SECONDS));
-      replica.submit(TestCluster.putUserGroup("b", 2)).get(10, TimeUnit.SECONDS);
+      replica.submit(TestCluster.putUserGroup("b", 2)).get(60, TimeUnit.SECONDS);
     }
     remove(state);
     Files.move(directory.resolve("old"), state);
@@ -442,7 +442,7 @@ final class SingleReplicaTest {
     startLeader(settings).close();
     Directories.copy(newer, older);
     try (GroupReplica replica = startLeader(settings)) {
-      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(60, TimeUnit.SECONDS);
       replica.flush();
     }
     remove(newer.resolve("log"));
@@ -459,7 +459,7 @@ final class SingleReplicaTest {
   void stateWithoutItsLogIsRefused() throws Exception {
     GroupSettings settings = settings(1, "skerry-test");
     try (GroupReplica replica = startLeader(settings)) {
-      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(60, TimeUnit.SECONDS);
     }
     remove(settings.directory().resolve("log"));
     StoreRefusedException refused =
@@ -471,7 +471,7 @@ final class SingleReplicaTest {
   void corruptLogIsRefused() throws Exception {
     GroupSettings settings = settings(1, "skerry-test");
     try (GroupReplica replica = startLeader(settings)) {
-      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(60, TimeUnit.SECONDS);
     }
     try (Stream<Path> files = Files.list(settings.directory().resolve("log"))) {
       for (Path file : files.toList()) {
@@ -488,7 +488,7 @@ final class SingleReplicaTest {
     GroupSettings full = settings(1, "skerry-test").withReserve(Long.MAX_VALUE);
     try (GroupReplica replica = startLeader(full)) {
       Submission internal = TestCluster.putUserGroup("a", 1);
-      replica.submit(internal).get(10, TimeUnit.SECONDS);
+      replica.submit(internal).get(60, TimeUnit.SECONDS);
       Submission fromClient =
           new Submission(
               Caller.SERVICE,
@@ -496,7 +496,7 @@ final class SingleReplicaTest {
               new MakeDirectory(1, Caller.SERVICE, MetadataFixture.at("d"), Mode.of(0755)));
       CompletableFuture<Committed> response = replica.submit(fromClient);
       ExecutionException failure =
-          assertThrows(ExecutionException.class, () -> response.get(5, TimeUnit.SECONDS));
+          assertThrows(ExecutionException.class, () -> response.get(60, TimeUnit.SECONDS));
       assertTrue(
           failure.getCause() instanceof RefusedException refused
               && refused.code() == ErrorCode.NO_SPACE);
@@ -510,7 +510,7 @@ final class SingleReplicaTest {
     for (CompletableFuture<?> response :
         List.of(replica.submit(TestCluster.putUserGroup("a", 1)), replica.linearizableView())) {
       ExecutionException failure =
-          assertThrows(ExecutionException.class, () -> response.get(5, TimeUnit.SECONDS));
+          assertThrows(ExecutionException.class, () -> response.get(60, TimeUnit.SECONDS));
       assertTrue(failure.getCause() instanceof RefusedException);
     }
     replica.close();

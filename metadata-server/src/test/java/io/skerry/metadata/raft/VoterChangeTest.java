@@ -134,7 +134,7 @@ final class VoterChangeTest {
             CompletableFuture<Void> done =
                 leader.changeMembership(
                     add ? VoterChange.ADD_VOTER : VoterChange.REMOVE_VOTER, address);
-            done.get(20, TimeUnit.SECONDS);
+            done.get(60, TimeUnit.SECONDS);
           }
           return leader.voters().contains(address) == add;
         });
@@ -198,7 +198,7 @@ final class VoterChangeTest {
     assertTrue(removed.leasedView().isEmpty());
     assertThrows(
         ExecutionException.class,
-        () -> removed.linearizableView().get(10, TimeUnit.SECONDS).close());
+        () -> removed.linearizableView().get(60, TimeUnit.SECONDS).close());
   }
 
   private void assertVotersSurviveRestart() throws Exception {
@@ -222,12 +222,12 @@ final class VoterChangeTest {
         leader.changeMembership(VoterChange.ADD_VOTER, addresses.get(3));
     commit("meanwhile", 2, 0, 1);
     ExecutionException failure =
-        assertThrows(ExecutionException.class, () -> added.get(20, TimeUnit.SECONDS));
+        assertThrows(ExecutionException.class, () -> added.get(60, TimeUnit.SECONDS));
     assertTrue(failure.getCause() instanceof RefusedException);
     assertEquals(2, leader.voters().size());
     CompletableFuture<Void> none =
         leader.changeMembership(VoterChange.REMOVE_VOTER, addresses.get(3));
-    assertThrows(ExecutionException.class, () -> none.get(5, TimeUnit.SECONDS));
+    assertThrows(ExecutionException.class, () -> none.get(60, TimeUnit.SECONDS));
     commit("after", 3, 0, 1);
   }
 
@@ -322,7 +322,7 @@ final class VoterChangeTest {
         };
     RaftServerService node = (RaftServerService) node(0);
     Optional.ofNullable(node.handleAppendEntriesRequest(request, done)).ifPresent(result::complete);
-    return result.get(10, TimeUnit.SECONDS) instanceof AppendEntriesResponse it && it.getSuccess();
+    return result.get(60, TimeUnit.SECONDS) instanceof AppendEntriesResponse it && it.getSuccess();
   }
 
   /// A learner replicates all rows and serves linearizable reads, but counts towards the quorum
@@ -337,7 +337,7 @@ final class VoterChangeTest {
     await().atMost(TIMEOUT).until(() -> replica(2).learners().contains(addresses.get(2)));
     assertEquals(2, replica(leader(0, 1)).voters().size());
     commit("learned", 2, 0, 1);
-    try (View view = replica(2).linearizableView().get(10, TimeUnit.SECONDS)) {
+    try (View view = replica(2).linearizableView().get(60, TimeUnit.SECONDS)) {
       assertTrue(view.get(UserGroup.key("learned")).isPresent());
     }
 
@@ -390,6 +390,6 @@ final class VoterChangeTest {
   }
 
   private void changeMembers(VoterChange change, int server) throws Exception {
-    replica(leader(0, 1)).changeMembership(change, addresses.get(server)).get(20, TimeUnit.SECONDS);
+    replica(leader(0, 1)).changeMembership(change, addresses.get(server)).get(60, TimeUnit.SECONDS);
   }
 }

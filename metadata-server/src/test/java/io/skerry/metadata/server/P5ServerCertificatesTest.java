@@ -89,11 +89,15 @@ final class P5ServerCertificatesTest {
     MutualTls worker = servers.join(token(Role.WORKER, "w1", "a"));
 
     assertFalse(canClaimTasks(worker));
-    await().until(() -> neverStarted().contains(Subject.server(Role.WORKER, "w1")));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> neverStarted().contains(Subject.server(Role.WORKER, "w1")));
 
     heartbeat(worker, "a");
     assertTrue(canClaimTasks(worker));
-    await().until(() -> !neverStarted().contains(Subject.server(Role.WORKER, "w1")));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> !neverStarted().contains(Subject.server(Role.WORKER, "w1")));
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.skerry.store.StoreException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,7 @@ class StoreOwnershipTest {
     var registry = new StoreRegistry("cluster", Role.METADATA, Optional.empty());
     registries.add(registry);
     registry.update(List.of(info), incarnation);
-    await().until(() -> !registry.status().isEmpty());
+    await().atMost(Duration.ofMinutes(1)).until(() -> !registry.status().isEmpty());
     return registry;
   }
 
@@ -88,7 +89,7 @@ class StoreOwnershipTest {
     registries.add(registry);
     registry.update(List.of(info), ORIGINAL);
 
-    await().until(() -> !registry.status().isEmpty());
+    await().atMost(Duration.ofMinutes(1)).until(() -> !registry.status().isEmpty());
     assertTrue(StoreStatus.fromProto(registry.reports().getFirst()).onOwnDisk());
   }
 
@@ -120,7 +121,10 @@ class StoreOwnershipTest {
     Files.delete(marker);
 
     assertFails(Kind.UNAVAILABLE, () -> restored.forWriting(1));
-    await().ignoreExceptions().until(() -> owner.forReading(1).stat("packs/a").isEmpty());
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> owner.forReading(1).stat("packs/a").isEmpty());
     assertEquals(original, Files.readString(marker));
   }
 

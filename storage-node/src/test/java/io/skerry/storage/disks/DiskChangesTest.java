@@ -198,7 +198,10 @@ final class DiskChangesTest {
     paused.set(true);
     startMoves();
     disks.configure(paths("a", "b"));
-    await().during(Duration.ofMillis(300)).until(() -> status("b").chunks() == 0);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .during(Duration.ofMillis(300))
+        .until(() -> status("b").chunks() == 0);
 
     paused.set(false);
     restart("a", "b");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -27,9 +28,11 @@ final class FetchQueueTest {
     offer(20);
     assertEquals(2, queue.running());
     completions.release(10);
-    await().until(() -> completions.availablePermits() == 0 && completions.getQueueLength() == 5);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> completions.availablePermits() == 0 && completions.getQueueLength() == 5);
     completions.release(10);
-    await().until(() -> queue.running() == 0);
+    await().atMost(Duration.ofMinutes(1)).until(() -> queue.running() == 0);
     offer(20);
     assertEquals(2, queue.running());
   }

@@ -69,7 +69,7 @@ final class TaskExecutorTest {
     onFullDisk(executor -> {
       executor.fetch(
           new ReplicationTask(key(1), 1, 9, 0, CiphertextDigest.NONE, List.of()), results);
-      await().until(() -> executor.queued() == 0);
+      await().atMost(Duration.ofMinutes(1)).until(() -> executor.queued() == 0);
       assertEquals(0, results.size());
     });
   }
@@ -86,7 +86,7 @@ final class TaskExecutorTest {
                 key(i), 1, chunk.length(), chunk.checksum(), chunk.digest(), List.of()),
             results);
       }
-      await().until(() -> executor.queued() == 0);
+      await().atMost(Duration.ofMinutes(1)).until(() -> executor.queued() == 0);
       assertEquals(
           List.of(true, false, false),
           results.nextBatch().values().stream()

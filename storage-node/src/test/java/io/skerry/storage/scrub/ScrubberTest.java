@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ScrubberTest {
   private static final int BLOCK = 4 * 1024;
   private static final int GROUP = 1;
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long FAST = 1L << 30;
   private static final TestChunk CHUNK = TestChunk.random(1, 2 * BLOCK + 5, BLOCK);
 

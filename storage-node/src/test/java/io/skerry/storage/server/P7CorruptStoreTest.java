@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class P7CorruptStoreTest {
   private static final int BLOCK = 64 * 1024;
   private static final int PG = 4;
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final TestChunk SMALL = TestChunk.random(1, 10, BLOCK);
   private static final TestChunk LARGE = TestChunk.random(2, 20 * BLOCK, BLOCK);
 

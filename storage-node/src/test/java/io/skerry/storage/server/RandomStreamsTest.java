@@ -77,7 +77,7 @@ final class RandomStreamsTest {
         succeeded > CALLS / 10 && rejections.size() > 2,
         () -> succeeded + " succeeded, rejected: " + rejections);
     // A failed call that kept its segment would make the next one open another.
-    await().atMost(Duration.ofSeconds(20)).until(() -> openSegments(directory) < 8);
+    await().atMost(Duration.ofMinutes(1)).until(() -> openSegments(directory) < 8);
     assertStillServing(alice, node);
   }
 

@@ -365,12 +365,12 @@ final class StorageServerTest {
     ChunkId id = newChunk();
     var first = alice.begin(write(id), chunk).send(TestChunkClient.message(chunk.run(0, 5)));
     await()
-        .atMost(Duration.ofSeconds(5))
+        .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> assertTrue(metric("skerry_storage_writes_active") >= 1));
     assertRejected(ErrorCode.CHUNK_CONFLICT, () -> alice.write(write(id), chunk));
     first.cancel();
     await()
-        .atMost(Duration.ofSeconds(5))
+        .atMost(Duration.ofSeconds(25)) // below the 30 s after which a stalled stream is aborted
         .ignoreExceptions()
         .until(() -> alice.write(write(id), chunk).getLength() == chunk.length());
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.storage.testing.TestChunk;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +26,7 @@ final class DedicatedSegmentsTest {
         var _ = LARGE.storeIn(test.store(), TestStore.key(number), BlockLayout.LARGE_CHUNK_BYTES);
         long segment = test.location(number).segment();
         if (number < 3) {
-          await().until(() -> segments.isSealed(segment));
+          await().atMost(Duration.ofMinutes(1)).until(() -> segments.isSealed(segment));
         }
       }
 

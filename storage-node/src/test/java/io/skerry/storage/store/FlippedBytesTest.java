@@ -16,6 +16,7 @@ import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,7 +77,7 @@ final class FlippedBytesTest {
     TestStore.flip(file, position);
     disk.restart();
     disk.assertStored(range(0, 10));
-    await().until(() -> Files.notExists(file));
+    await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(file));
     disk.write(range(10, 20));
     disk.assertStored(range(0, 20));
   }

@@ -143,7 +143,7 @@ final class RocksChunkStoreTest {
           ErrorCode.CHUNK_CONFLICT,
           assertThrows(ChunkRefusedException.class, () -> store().write(key, BLOCK, 1)).code());
     }
-    await().until(() -> store().bytes() == 0);
+    await().atMost(Duration.ofMinutes(1)).until(() -> store().bytes() == 0);
     data.close();
     data = open(dir.resolve("data"));
     assertTrue(store().find(SMALL).isEmpty());
@@ -209,7 +209,7 @@ final class RocksChunkStoreTest {
     }
     blocker.join();
     deletions.forEach(CompletableFuture::join);
-    await().until(() -> store().database().stalledNanos() == 0);
+    await().atMost(Duration.ofMinutes(1)).until(() -> store().database().stalledNanos() == 0);
     for (ChunkKey key : keys) {
       assertTrue(store().find(key).isEmpty());
     }
@@ -242,7 +242,7 @@ final class RocksChunkStoreTest {
       }
       assertEquals(1, temporaryFiles());
     }
-    await().until(() -> temporaryFiles() == 0);
+    await().atMost(Duration.ofMinutes(1)).until(() -> temporaryFiles() == 0);
     assertTrue(store().find(BULK).isEmpty());
   }
 

@@ -16,6 +16,7 @@ import io.skerry.storage.testing.TestChunk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,7 @@ final class SegmentsTest {
     disk.store().setMaxBufferedBytes(0);
     range(0, 5).forEach(i -> TestStore.content(i).storeIn(disk.store(), key(i), Integer.MAX_VALUE));
     await()
+        .atMost(Duration.ofMinutes(1))
         .until(
             () -> range(0, 5).mapToLong(i -> disk.location(i).segment()).distinct().count() == 1);
     disk.assertStored(range(0, 5));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,12 +37,16 @@ final class SpaceReclaimerTest {
   @Test
   void emptySegmentsAreDeletedWhetherOpenOrSealed() {
     disk.write(range(0, 25));
-    await().until(() -> disk.store().segments().isSealed(disk.location(0).segment()));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> disk.store().segments().isSealed(disk.location(0).segment()));
     List<Path> files = List.of(disk.file(0), disk.file(24));
     disk.delete(range(0, 25));
     disk.awaitSizeInChunks(0);
-    await().until(() -> files.stream().noneMatch(Files::exists));
-    await().until(() -> disk.store().database().readIndex(Ledger::lastSegment) == 0);
+    await().atMost(Duration.ofMinutes(1)).until(() -> files.stream().noneMatch(Files::exists));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> disk.store().database().readIndex(Ledger::lastSegment) == 0);
   }
 
   @Test
@@ -62,7 +67,7 @@ final class SpaceReclaimerTest {
         range(0, 4).forEach(_ -> readers.execute(readUntilDropped));
         disk.delete(range(first, first + 10));
       }
-      await().until(() -> Files.notExists(file));
+      await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(file));
     }
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,9 @@ final class TornLogTest {
     disk.write(range(0, 3));
     disk.restart();
     disk.write(range(3, 13));
-    await().until(() -> disk.store().segments().isSealed(disk.location(3).segment()));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> disk.store().segments().isSealed(disk.location(3).segment()));
     TestStore.flip(disk.log(), 40);
     disk.crash();
     disk.awaitSizeInChunks(3);

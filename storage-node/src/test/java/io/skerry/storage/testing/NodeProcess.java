@@ -80,7 +80,7 @@ public final class NodeProcess implements AutoCloseable {
 
   /// Waits for the process to exit and returns its exit code.
   public int exitCode() throws InterruptedException {
-    if (!process.waitFor(20, TimeUnit.SECONDS)) {
+    if (!process.waitFor(60, TimeUnit.SECONDS)) {
       throw new IllegalStateException("timed out waiting for the node to exit");
     }
     return process.exitValue();

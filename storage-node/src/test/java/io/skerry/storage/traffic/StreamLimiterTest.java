@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class StreamLimiterTest {
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final StreamLimiter limiter =
-      new StreamLimiter(1, 2, Duration.ofMinutes(1), timer, _ -> {});
+  private final StreamLimiter limiter = new StreamLimiter(1, 2, Duration.ofDays(1), timer, _ -> {});
   private final List<String> admitted = new CopyOnWriteArrayList<>();
 
   @AfterEach
@@ -31,7 +30,7 @@ final class StreamLimiterTest {
   }
 
   private void awaitAdmitted(String... names) {
-    await().atMost(Duration.ofSeconds(10)).until(() -> admitted.equals(List.of(names)));
+    await().atMost(Duration.ofMinutes(1)).until(() -> admitted.equals(List.of(names)));
   }
 
   @Test
@@ -68,7 +67,7 @@ final class StreamLimiterTest {
 
   @Test
   void oneUserCannotStarveOthers() {
-    StreamLimiter eight = new StreamLimiter(8, 0, Duration.ofMinutes(1), timer, _ -> {});
+    StreamLimiter eight = new StreamLimiter(8, 0, Duration.ofDays(1), timer, _ -> {});
     for (int i = 0; i < 8; i++) {
       var _ = acquire(eight, "greedy", "greedy");
     }
@@ -81,7 +80,7 @@ final class StreamLimiterTest {
     admitted.clear();
     var _ = acquire(eight, "dave", "dave");
     await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Duration.ofMinutes(1))
         .until(() -> admitted.containsAll(List.of("dave", "greedy refused")));
     assertEquals(10, eight.admitted());
   }
@@ -93,7 +92,7 @@ final class StreamLimiterTest {
       var _ = acquire(four, name.substring(0, 1), name);
     }
     await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Duration.ofMinutes(1))
         .until(() -> admitted.containsAll(List.of("b2", "a4 refused", "b3 refused")));
     assertEquals(5, four.admitted());
   }

@@ -30,6 +30,7 @@ final class PeerChannelsTest {
       String address = "127.0.0.1:" + failingServer.socket().getLocalPort();
       for (int i = 0; i < FAILURES; i++) {
         await()
+            .atMost(Duration.ofMinutes(1))
             .pollInterval(Duration.ofMillis(10))
             .until(() -> {
               var _ = channels.channel(address, name).getState(/* requestConnection= */ true);

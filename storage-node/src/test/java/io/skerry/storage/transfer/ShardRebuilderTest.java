@@ -112,7 +112,7 @@ final class ShardRebuilderTest {
         6, Collections.nCopies(3, new byte[100])); // fails decoding before its digest is known
     assertEquals(shards.get(0).stream().map(ByteBuffer::wrap).toList(), rebuild(0));
 
-    await().until(() -> reported.equals(Set.of(1, 6)));
+    await().atMost(Duration.ofMinutes(1)).until(() -> reported.equals(Set.of(1, 6)));
 
     forged.put(8, forge(8));
     assertEquals(

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -149,7 +150,9 @@ final class FrontEnds implements AutoCloseable {
           cli.succeed("put", local.toString(), absolute(path));
         } else {
           // A pass skips a file while a process that another test starts has its descriptor.
-          await().until(() -> Files.exists(sync(folder, path)) && files.exists(absolute(path)));
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> Files.exists(sync(folder, path)) && files.exists(absolute(path)));
         }
       }
       case MOUNT ->

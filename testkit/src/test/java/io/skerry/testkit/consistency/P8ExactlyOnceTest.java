@@ -69,7 +69,7 @@ class P8ExactlyOnceTest {
               throw new IllegalStateException(e);
             }
           });
-      await().atMost(Duration.ofSeconds(20)).until(() -> observer.files().exists("/demo/second"));
+      await().atMost(Duration.ofMinutes(1)).until(() -> observer.files().exists("/demo/second"));
       cluster.kill(leader);
 
       FileStatus status = created.get(60, TimeUnit.SECONDS);

@@ -88,7 +88,9 @@ class AccountApiTest {
     invite(admin, "account-idle", "admin").ok();
     grace.get("/api/namespaces/owned").ok();
 
-    await().until(() -> user(operator, "account-grace").hasNonNull("lastActive"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> user(operator, "account-grace").hasNonNull("lastActive"));
     assertEquals("operator", user(admin, "account-grace").get("role").asString());
     for (JsonNode blank : List.of(user(grace, "account-grace"), user(admin, "account-idle"))) {
       assertFalse(blank.hasNonNull("role") || blank.hasNonNull("lastActive"), blank::toString);

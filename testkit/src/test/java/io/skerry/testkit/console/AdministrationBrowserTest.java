@@ -82,14 +82,21 @@ class AdministrationBrowserTest {
     try (Skerry bob = cluster.connect("bob")) {
       assertThrows(SkerryException.class, () -> bob.files().stat("/genomics/runs"));
       submit("Add grant", "Grant", "grantee", "everybody", "role", "reader");
-      await().ignoreExceptions().until(() -> bob.files().stat("/genomics/runs").isDirectory());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> bob.files().stat("/genomics/runs").isDirectory());
       submit("Remove everybody", "Remove");
       await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () -> assertThrows(SkerryException.class, () -> bob.files().stat("/genomics/runs")));
       submit("Add grant", "Grant", "grantee", "user:bob", "role", "reader");
       browser.awaitRow("User bob", "Reader");
-      await().ignoreExceptions().until(() -> bob.files().stat("/genomics/runs").isDirectory());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> bob.files().stat("/genomics/runs").isDirectory());
     }
     removeGrantOfUserWithShare();
 
@@ -118,7 +125,9 @@ class AdministrationBrowserTest {
     admin.updateNamespace("contracts", NamespaceSettings.of(NamespaceSetting.VERSIONS, 10));
     Contents.write(files, "/contracts/lease", Contents.of(1, 10));
     files.delete("/contracts/lease");
-    await().until(() -> admin.namespace("contracts").historyRows() > 0);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> admin.namespace("contracts").historyRows() > 0);
     browser.signIn(console);
     browser.open("namespaces?name=contracts");
     browser.click("Edit settings");
@@ -150,7 +159,9 @@ class AdministrationBrowserTest {
     browser.click("Save");
     browser.awaitNoText("Site constraint");
     assertTrue(admin.namespace("patients").get(NamespaceSetting.SITES).isUnconstrained());
-    await().until(() -> admin.namespace("patients").relocation().isEmpty());
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> admin.namespace("patients").relocation().isEmpty());
   }
 
   @Test

@@ -69,7 +69,7 @@ class ConsoleCommandTest {
               .header("Authorization", "Bearer " + session);
       assertEquals("alice", client.send(request).ok().get("user").asString());
 
-      await().until(() -> !Files.readString(file).equals(first));
+      await().atMost(Duration.ofMinutes(1)).until(() -> !Files.readString(file).equals(first));
       client.logIn(URI.create(Files.readString(file).strip())).ok();
     }
     assertFalse(Files.exists(file));

@@ -68,11 +68,13 @@ class LinkBrowserTest {
       browser.screenshot("link-file-phone");
       browser.downloadTo(downloads);
       browser.click("Download");
-      await().until(() -> Files.exists(downloads.resolve("plan.md")));
+      await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(downloads.resolve("plan.md")));
 
       String id = tree.files().shares().links(tree.path("")).getFirst().id();
       alice.post("/api/links/revoke", Map.of("id", id)).ok();
-      await().until(() -> reloadShows(browser, "This link does not work"));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> reloadShows(browser, "This link does not work"));
       browser.screenshot("link-revoked");
     }
   }

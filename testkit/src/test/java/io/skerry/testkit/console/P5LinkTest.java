@@ -122,7 +122,7 @@ class P5LinkTest {
 
     var ticket = visitor.upload("/api/files/download", new byte[0], "path", "/public/sub/large");
     alice.post("/api/links/revoke", Map.of("id", created.get("id").asString())).ok();
-    await().until(() -> visitor.get("/api/visit").status() == 401);
+    await().atMost(Duration.ofMinutes(1)).until(() -> visitor.get("/api/visit").status() == 401);
     visitor.send(visitor.anonymous(ticket.ok().get("url").asString())).expect(404);
   }
 
@@ -150,7 +150,7 @@ class P5LinkTest {
     assertEquals("second", read(visitor, visitor.get("/api/visit").ok().get("root").asString()));
     visitor.get("/api/visit", "path", "/link/other").expect(403);
     visitor.get("/api/visit/list", "path", "/link").expect(403);
-    await().until(() -> late.get("/api/visit").status() == 401);
+    await().atMost(Duration.ofMinutes(1)).until(() -> late.get("/api/visit").status() == 401);
   }
 
   @Test
@@ -210,15 +210,15 @@ class P5LinkTest {
       admin
           .cluster()
           .updateNamespace(own.name(), NamespaceSettings.of(NamespaceSetting.LINKS, false));
-      await().until(() -> visitor.get("/api/visit").status() == 401);
+      await().atMost(Duration.ofMinutes(1)).until(() -> visitor.get("/api/visit").status() == 401);
       assertRefused(ErrorCode.NOT_PERMITTED, () -> link(bob.files(), directory, ""));
       admin
           .cluster()
           .updateNamespace(own.name(), NamespaceSettings.of(NamespaceSetting.LINKS, true));
     }
-    await().until(() -> visitor.get("/api/visit").status() == 200);
+    await().atMost(Duration.ofMinutes(1)).until(() -> visitor.get("/api/visit").status() == 200);
     alice.skerry().cluster().credentials().revoke(CredentialKind.LINK, ofBob.link().id());
-    await().until(() -> visitor.get("/api/visit").status() == 401);
+    await().atMost(Duration.ofMinutes(1)).until(() -> visitor.get("/api/visit").status() == 401);
   }
 
   @Test

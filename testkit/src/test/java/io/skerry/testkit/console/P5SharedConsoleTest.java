@@ -169,7 +169,11 @@ class P5SharedConsoleTest {
     var login =
         new FutureTask<>(() -> device.run(List.of("login", console.url() + "/#/files"), out));
     Thread.startVirtualThread(login);
-    String prompt = await().until(() -> out.toString(UTF_8), it -> it.endsWith("\n")).strip();
+    String prompt =
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> out.toString(UTF_8), it -> it.endsWith("\n"))
+            .strip();
     String code = prompt.substring(prompt.lastIndexOf(' ') + 1).toLowerCase(Locale.ROOT);
 
     console

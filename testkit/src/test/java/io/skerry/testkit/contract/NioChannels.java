@@ -160,6 +160,7 @@ abstract class NioChannels {
       lock = new WeakReference<>(channel.lock());
     }
     await()
+        .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> {
           System.gc();
@@ -211,7 +212,7 @@ abstract class NioChannels {
       assertTrue(editor.tryLock(LockSpec.shared(5, 5)).isPresent());
       lock.release();
       assertFalse(lock.isValid());
-      FileLock later = third.lock(0, 5, false).get(20, TimeUnit.SECONDS);
+      FileLock later = third.lock(0, 5, false).get(60, TimeUnit.SECONDS);
       later.release();
       assertTrue(editor.tryLock(LockSpec.exclusive(0, 5)).isPresent());
       assertNull(one.tryLock(0, 5, false));

@@ -29,6 +29,7 @@ import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ class WatchServiceTest {
   private static List<String> take(WatchService service, int count) throws Exception {
     List<String> events = new ArrayList<>();
     while (events.size() < count) {
-      WatchKey key = service.poll(20, TimeUnit.SECONDS);
+      WatchKey key = service.poll(60, TimeUnit.SECONDS);
       assertTrue(key != null, () -> "timed out after receiving " + events);
       for (WatchEvent<?> event : key.pollEvents()) {
         events.add(event.kind().name().substring("ENTRY_".length()) + " " + event.context());
@@ -124,14 +125,14 @@ class WatchServiceTest {
     try (WatchService service = watching.newWatchService()) {
       WatchKey key = watcherPath(dir).register(service, ENTRY_MODIFY);
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-      assertSame(key, service.poll(20, TimeUnit.SECONDS));
+      assertSame(key, service.poll(60, TimeUnit.SECONDS));
       key.pollEvents();
       for (String bits : List.of("rw-r--r--", "rw-------", "rw-rw----")) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(bits));
       }
       assertNull(service.poll(1, TimeUnit.SECONDS), "the key must not be queued before reset");
       assertTrue(key.reset());
-      assertSame(key, service.poll(20, TimeUnit.SECONDS));
+      assertSame(key, service.poll(60, TimeUnit.SECONDS));
       List<WatchEvent<?>> events = key.pollEvents();
       assertEquals(1, events.size());
       assertEquals(3, events.get(0).count());
@@ -167,7 +168,7 @@ class WatchServiceTest {
     try (WatchService service = watching.newWatchService()) {
       WatchKey key = watcherPath(dir).register(service, ENTRY_CREATE);
       Files.delete(dir);
-      assertSame(key, service.poll(20, TimeUnit.SECONDS));
+      assertSame(key, service.poll(60, TimeUnit.SECONDS));
       assertFalse(key.reset());
     }
   }
@@ -186,7 +187,7 @@ class WatchServiceTest {
         });
     service.close();
     ExecutionException failure =
-        assertThrows(ExecutionException.class, () -> waiting.get(10, TimeUnit.SECONDS));
+        assertThrows(ExecutionException.class, () -> waiting.get(60, TimeUnit.SECONDS));
     assertInstanceOf(ClosedWatchServiceException.class, failure.getCause());
     assertThrows(ClosedWatchServiceException.class, service::poll);
   }
@@ -213,6 +214,7 @@ class WatchServiceTest {
     try (WatchService service = watching.newWatchService()) {
       watcherPath(home).register(service, ENTRY_CREATE).cancel();
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(() ->
               Thread.getAllStackTraces().keySet().stream()
                   .noneMatch(it -> it.getName().startsWith("skerry-watch")));

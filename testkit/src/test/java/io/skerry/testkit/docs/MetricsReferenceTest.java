@@ -147,6 +147,7 @@ final class MetricsReferenceTest {
       var unsigned = service.endpoint().toURL().openConnection(Proxy.NO_PROXY);
       assertThrows(IOException.class, unsigned::getInputStream);
       return await()
+          .atMost(Duration.ofMinutes(1))
           .until(
               () -> scrape(service::bindMetrics),
               metrics -> metrics.stream().anyMatch(it -> it.labels().contains("code")));

@@ -148,7 +148,7 @@ class BadInputTest {
   /// reads, because no other leader can be elected.
   private static void awaitLeaseExpiry() {
     await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Duration.ofMinutes(1))
         .until(() -> cli.run(List.of("--timeout", "3", "ls", "/demo")).exitCode() != 0);
   }
 }

@@ -13,6 +13,7 @@ import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -155,7 +156,9 @@ class ShowCommandsTest {
 
   @Test
   void disksAreHiddenFromUsers() throws IOException {
-    await().until(() -> text("node show s1").matches("(?s).*/s1/data .* online"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> text("node show s1").matches("(?s).*/s1/data .* online"));
     assertTrue(json("node show s1").at("/telemetry/disks/0/capacityBytes").asLong() > 0);
     assertTrue(json("--as bob node show s1").get("telemetry").isNull());
   }

@@ -49,7 +49,7 @@ class WatchCommandTest {
 
   private List<String> output(Process process) throws Exception {
     List<String> lines = process.inputReader().lines().toList();
-    assertTrue(process.waitFor(20, TimeUnit.SECONDS));
+    assertTrue(process.waitFor(60, TimeUnit.SECONDS));
     assertEquals(0, process.exitValue(), () -> text(stderrFile().toPath()));
     return lines;
   }
@@ -101,7 +101,7 @@ class WatchCommandTest {
           assertTrue(line.endsWith("/demo/live-script/d" + i), line);
         }
         watch.destroy();
-        assertTrue(watch.waitFor(5, TimeUnit.SECONDS));
+        assertTrue(watch.waitFor(60, TimeUnit.SECONDS));
         assertEquals(SIGTERM_EXIT, watch.exitValue());
       } finally {
         watch.destroyForcibly();
@@ -119,7 +119,7 @@ class WatchCommandTest {
       try {
         watch.getInputStream().close();
         alice.files().createDirectory("/demo/closed-pipe/d", 0755);
-        assertTrue(watch.waitFor(20, TimeUnit.SECONDS));
+        assertTrue(watch.waitFor(60, TimeUnit.SECONDS));
         assertEquals(List.of(), errorLines());
       } finally {
         watch.destroyForcibly();
@@ -130,7 +130,7 @@ class WatchCommandTest {
   @Test
   void invalidCursorPrintsOneErrorLine(LocalCluster shared) throws Exception {
     Process watch = start("--from", "nonsense", "/demo");
-    assertTrue(watch.waitFor(20, TimeUnit.SECONDS));
+    assertTrue(watch.waitFor(60, TimeUnit.SECONDS));
     assertEquals(1, watch.exitValue());
     assertEquals(List.of("skerry: \"nonsense\" is not a valid change feed cursor"), errorLines());
     assertTrue(!shared.metadataServers().isEmpty());

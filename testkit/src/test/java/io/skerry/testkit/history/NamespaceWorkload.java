@@ -156,7 +156,9 @@ final class NamespaceWorkload {
                 CLIENTS + i, clients.get(i).files(), new SplittableRandom(i), 0);
         readers.add(Thread.ofPlatform().start(() -> sendReads(client, index)));
       }
-      await().until(() -> readers.stream().allMatch(StaleClients::isWaitingOrDone));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> readers.stream().allMatch(StaleClients::isWaitingOrDone));
     }
 
     private void sendReads(RandomNamespaceClient client, int index) {

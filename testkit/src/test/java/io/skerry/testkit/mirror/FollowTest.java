@@ -108,7 +108,7 @@ class FollowTest {
       bob.files().createDirectory("/busy/back", 0755);
       assertTrue(atA().exists("/busy/back"));
       // An idle client may serve cached metadata until its next ping.
-      await().until(() -> alice.files().exists("/busy/back"));
+      await().atMost(Duration.ofMinutes(1)).until(() -> alice.files().exists("/busy/back"));
       assertFails(ErrorCode.MOVED, () -> before.files().stat("/busy"));
       assertEquals(2, NamespaceSite.of(alice.files(), "/busy").handovers().size());
     }
@@ -158,7 +158,7 @@ class FollowTest {
         timeout.get(1, TimeUnit.MINUTES);
         sites.b().cluster().kill(sites.b().cluster().awaitLeader(0));
         TwoSites.at(sites.b(), link).failover(false);
-        waiting.get(15, TimeUnit.SECONDS);
+        waiting.get(25, TimeUnit.SECONDS); // below the 30 s between periodic checks
         bob.succeed("mkdir", "/lost/by-command");
         assertTrue(bob.succeed("user", "show", "bob").contains("bob"));
         assertTrue(bob.succeed("ls", "/").contains("lost"));

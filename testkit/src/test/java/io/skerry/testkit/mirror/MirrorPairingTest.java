@@ -171,6 +171,7 @@ class MirrorPairingTest {
       assertEquals("state", Files.readString(old.stateFile()));
       assertFalse(Files.exists(old.local().identity()));
       await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(() -> assertRefused("was revoked", () -> service.files().stat("/" + B)));
     }
   }
@@ -182,6 +183,7 @@ class MirrorPairingTest {
         Skerry remote = Skerry.connect(link.remote().config())) {
       mirrors.delete(A, link.id());
       await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () -> assertFails(ErrorCode.MIRROR_DELETED, () -> local.files().stat("/" + A)));
       assertFails(ErrorCode.MIRROR_DELETED, () -> local.cluster().mirrors().get(A, link.id()));

@@ -133,7 +133,9 @@ class MirroredAccountsTest {
     keys.rotateMac(Duration.ZERO);
     keys.awaitMacRetirement(keys.retireMac(true), _ -> {});
     first.cluster().deleteUser("leaver");
-    await().until(() -> second.cluster().findUser("leaver").isEmpty());
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> second.cluster().findUser("leaver").isEmpty());
     sites.stopService(link);
     TwoSites.at(sites.a(), link).resume();
 

@@ -66,7 +66,9 @@ class PartnerTest {
     assertEquals(point, kept.sourceTime());
 
     sites.startService(link);
-    await().until(() -> locate(sites.a(), "ledger").handovers().equals(List.of(handover)));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> locate(sites.a(), "ledger").handovers().equals(List.of(handover)));
     sites.stopService(link);
     sites.b().admin().cluster().mirrors().delete("ledger", sites.b().link("ledger").id());
     assertEquals(

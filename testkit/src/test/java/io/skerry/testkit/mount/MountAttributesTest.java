@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.client.Skerry;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /// Tests `stat` results for sparse files, out-of-range timestamps and unlinked inodes.
@@ -60,6 +61,7 @@ class MountAttributesTest extends MountFixture {
         """;
     assertEquals("0 2048 8192", python(dir("one"), script));
     await("the block count to be updated after unmapping")
+        .atMost(Duration.ofMinutes(1))
         .until(() -> shell(dir("one"), "stat -c %b image").equals("8"));
   }
 

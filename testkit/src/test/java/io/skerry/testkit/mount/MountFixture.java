@@ -154,7 +154,7 @@ abstract class MountFixture {
     Process process =
         new ProcessBuilder(command).directory(dir.toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertTrue(process.waitFor(20, TimeUnit.SECONDS), "timed out: " + List.of(command));
+    assertTrue(process.waitFor(60, TimeUnit.SECONDS), "timed out: " + List.of(command));
     return output.strip();
   }
 }

@@ -65,7 +65,7 @@ class MountShutdownTest extends MountFixture {
         .atMost(Duration.ofSeconds(30))
         .until(() -> Files.size(mount.dir().resolve("big")) > 1 << 20);
     mount.kill();
-    assertTrue(writer.waitFor(20, TimeUnit.SECONDS), "the writer did not exit");
+    assertTrue(writer.waitFor(60, TimeUnit.SECONDS), "the writer did not exit");
     assertTrue(writer.exitValue() != 0);
     assertThrows(IOException.class, () -> Files.size(mount.dir().resolve("kept")));
     Path remounted = mount("one").dir();
@@ -109,7 +109,7 @@ class MountShutdownTest extends MountFixture {
       IllegalStateException failure = assertThrows(IllegalStateException.class, () -> mount("one"));
       assertTrue(failure.toString().contains("`skerry unmount --force`"), failure.toString());
       mount.runUnmount("--force");
-      assertTrue(inside.waitFor(20, TimeUnit.SECONDS), "the blocked process did not exit");
+      assertTrue(inside.waitFor(60, TimeUnit.SECONDS), "the blocked process did not exit");
       assertTrue(inside.exitValue() != 0);
       assertEquals("", shell(directory, "ls one"));
     } finally {

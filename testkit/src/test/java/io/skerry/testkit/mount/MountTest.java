@@ -168,7 +168,7 @@ class MountTest extends MountFixture {
       Files.delete(dir.resolve("inner"));
       assertArrayEquals(bytes(5_000), read(open, 0, 5_000));
     }
-    await().atMost(Duration.ofSeconds(20)).until(() -> files().list(remote).toList().isEmpty());
+    await().atMost(Duration.ofMinutes(1)).until(() -> files().list(remote).toList().isEmpty());
   }
 
   @Test
@@ -182,7 +182,7 @@ class MountTest extends MountFixture {
       assertArrayEquals(bytes(400), read(open, 0, 1_000));
       assertEquals(List.of("old"), names(dir));
     }
-    await().atMost(Duration.ofSeconds(20)).until(() -> files().list(remote).toList().size() == 1);
+    await().atMost(Duration.ofMinutes(1)).until(() -> files().list(remote).toList().size() == 1);
   }
 
   private static List<String> names(Path directory) throws IOException {

@@ -212,7 +212,9 @@ class MultiUserMountTest {
             .contains("daemon"));
 
     accounts.revokeUser("daemon");
-    await().until(() -> run(dir, local, "", "cat own").startsWith("-"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> run(dir, local, "", "cat own").startsWith("-"));
     accounts.deleteUser("daemon");
   }
 

@@ -90,7 +90,9 @@ class SnapshotManagementTest {
     text("rm /weekly/file");
     await().atMost(TIMEOUT).until(() -> text("snapshot list weekly").endsWith("size: 200K"));
     assertEquals(200 << 10, json("df /weekly").at("/0/space/historyBytes").asLong());
-    await().until(() -> json("namespace show weekly").get("historyBytes").asLong() == 200 << 10);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> json("namespace show weekly").get("historyBytes").asLong() == 200 << 10);
     assertFails("snapshot create weekly more", "history-bytes");
 
     assertFails("--as admin namespace set weekly snapshots-weekly=0", "--force");

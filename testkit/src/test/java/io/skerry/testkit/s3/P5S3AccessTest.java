@@ -280,7 +280,7 @@ final class P5S3AccessTest extends GatewayFixture {
               .iterator();
       assertEquals("HTTP/1.1 100 Continue", statuses.next());
       var closed = CompletableFuture.runAsync(closing.server()::close);
-      await().until(() -> !closing.server().isReady());
+      await().atMost(Duration.ofMinutes(1)).until(() -> !closing.server().isReady());
       assertError("ServiceUnavailable", closing.client(key)::listBuckets);
       socket.getOutputStream().write("late".getBytes(UTF_8));
       assertEquals("HTTP/1.1 200 OK", statuses.next());

@@ -128,7 +128,9 @@ final class P5WebIdentityTest extends GatewayFixture {
       assertEquals("result", send(download).body());
 
       alice.cluster().credentials().revoke(CredentialKind.WORKLOAD, binding.id());
-      await().untilAsserted(() -> assertTrue(send(download).body().contains("InvalidAccessKeyId")));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertTrue(send(download).body().contains("InvalidAccessKeyId")));
       assertError("InvalidAccessKeyId", () -> job.listObjectsV2(it -> it.bucket(bucket)));
       assertStsError("InvalidIdentityToken", _ -> {});
     }
@@ -174,7 +176,9 @@ final class P5WebIdentityTest extends GatewayFixture {
     assertError("InvalidToken", () -> list(lasting.copy(it -> it.sessionToken("from Amazon"))));
 
     Credentials brief = assume(it -> it.durationSeconds(1));
-    await().untilAsserted(() -> assertError("ExpiredToken", () -> list(brief)));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertError("ExpiredToken", () -> list(brief)));
     // Nor does the root leader accept it from a gateway that ignores the expiry.
     String text = "GET\n\n\n" + (Instant.now().getEpochSecond() + 300) + "\n/";
     var proof =

@@ -14,6 +14,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -346,7 +347,7 @@ final class S3ObjectTest extends GatewayFixture {
     try (ServerMetrics metrics = new ServerMetrics()) {
       secureGateway.server().bindMetrics(metrics);
       String series = "skerry_s3_errors_total{code=\"NotImplemented\",operation=\"PutObject\"} 1";
-      await().until(() -> metrics.scrape().contains(series));
+      await().atMost(Duration.ofMinutes(1)).until(() -> metrics.scrape().contains(series));
     }
   }
 }

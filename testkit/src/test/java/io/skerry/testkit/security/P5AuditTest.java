@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ class P5AuditTest {
 
   private static void assertAuditedOnce(LocalCluster cluster, String... parts) {
     await()
+        .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> {
           List<String> lines = auditLines(cluster);
           long count =

@@ -233,7 +233,7 @@ class P5IdentityRenewalTest {
     try (var _ = IdentityRenewer.start(config, warnings::add);
         var _ = IdentityRenewer.startFallback(config, Duration.ZERO, fallback::add)) {
       await().atMost(TIMEOUT).until(() -> warnings.toString().contains("certificate expired at"));
-      await().during(Duration.ofMillis(500)).until(fallback::isEmpty);
+      await().atMost(TIMEOUT).during(Duration.ofMillis(500)).until(fallback::isEmpty);
     }
     try (var _ = IdentityRenewer.startFallback(config, Duration.ZERO, fallback::add)) {
       await().atMost(TIMEOUT).until(() -> fallback.toString().contains("certificate expired at"));

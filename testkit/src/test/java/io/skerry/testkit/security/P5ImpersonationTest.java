@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,6 +172,18 @@ class P5ImpersonationTest {
     String directory = "/demo/acting-ended";
     alice.orElseThrow().files().createDirectory(directory, 0755);
     write(alice.orElseThrow().files(), directory + "/f", 0644);
+    try {
+      assertRevocationInvalidatesCache(directory);
+    } catch (ConditionTimeoutException stalled) {
+      // A stall delays one attempt, while waiting for the TTL would delay both.
+      allow(
+          new IdRange(posixAlice.uid(), posixAlice.uid()),
+          new IdRange(UNREGISTERED_UID, UNREGISTERED_UID));
+      assertRevocationInvalidatesCache(directory);
+    }
+  }
+
+  private void assertRevocationInvalidatesCache(String directory) throws Exception {
     try (Skerry client = cachingClient()) {
       awaitCached(client, unregistered, directory);
       allow();

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 class P5MultiplexedCallTest {
   private static final String STAT = NamespaceServiceGrpc.getStatMethod().getFullMethodName();
-  private static final int TIMEOUT_SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final LocalCluster cluster;

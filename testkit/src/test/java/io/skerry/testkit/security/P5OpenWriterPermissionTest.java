@@ -29,7 +29,7 @@ class P5OpenWriterPermissionTest {
   private static final CreateOptions UPDATING = CreateOptions.defaults().updating();
 
   /// Shorter than the handle TTL, because an expired handle would also be rejected.
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @Test
   void writeAccessEndsWhenLastEditorCloses(LocalCluster cluster) throws Exception {

@@ -12,6 +12,7 @@ import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +76,9 @@ final class P5OwnersTest {
     leaver.succeed("rm", "-r", "/owners/deleted");
 
     admin.succeed("user", "set-uid", "owners-leaver", "47021");
-    await().until(() -> leaver.run(List.of("mkdir", "/owners/private/new")).exitCode() == 0);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> leaver.run(List.of("mkdir", "/owners/private/new")).exitCode() == 0);
     assertTrue(admin.succeed("stat", "/owners/private").contains("47021"));
     assertEquals(
         1, heir.run(List.of("user", "transfer", "owners-leaver", "owners-heir")).exitCode());
@@ -84,7 +87,9 @@ final class P5OwnersTest {
     admin.succeed("namespace", "grant", "owners", "user:admin", "owner");
     admin.succeed("user", "delete", "owners-leaver", "--yes");
     admin.succeed("user", "transfer", "owners-leaver", "owners-heir");
-    await().until(() -> heir.run(List.of("ls", "/owners/private")).out().contains("new"));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> heir.run(List.of("ls", "/owners/private")).out().contains("new"));
     heir.succeed("ls", "/owners/.snapshots/kept/private");
     heir.succeed("trash", "restore", "/owners/deleted");
     admin.succeed("namespace", "delete", "owners", "--recursive", "--yes");

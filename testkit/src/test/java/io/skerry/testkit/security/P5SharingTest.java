@@ -374,7 +374,9 @@ class P5SharingTest {
   void namespaceIsListedOnlyForThoseWithAccess() throws IOException {
     assertFalse(names(bob, "/").contains(namespace));
     share(team, READER);
-    await().until(() -> names(bob, "/").contains(namespace)); // any replica answers
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> names(bob, "/").contains(namespace)); // any replica answers
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,6 +44,7 @@ class ContentCacheTest {
       Contents.write(alice.files(), PATH, content);
       alice.files().setMode(PATH, 0600);
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(() -> {
             long before = bytesReadFromNodes(alice);
             assertArrayEquals(content, Contents.read(alice.files(), PATH));

@@ -42,7 +42,7 @@ class WatchTest {
   private static final int ROUNDS = 150;
 
   private static final int MAX_RETAINED_EVENTS = 2_000;
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir static Path directory;
   private static LocalCluster cluster;

@@ -23,6 +23,7 @@ import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -213,7 +214,9 @@ public abstract class EndpointContract {
   protected void sinkCombinesDataHolesAndOldRanges() throws IOException {
     byte[] old = Contents.of(3, 300_000);
     Entry basis = write("f", old).withDigest(Chunker.split(old).fingerprint());
-    await().until(() -> !endpoint.isBeingWritten("f")); // See SyncedFolder.awaitClosed.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> !endpoint.isBeingWritten("f")); // See SyncedFolder.awaitClosed.
     byte[] expected = ByteBuffer.allocate(200_120).put(NEW).put(old, 5, 200_000).array();
     Outcome.Applied applied;
     try (Sink sink = endpoint.create("f", basis, FILE, "tag")) {

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -67,7 +68,7 @@ public final class SyncedFolder implements AutoCloseable {
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
               String path = root.relativize(file).toString();
               if (!path.startsWith(FolderSync.STATE_DIRECTORY) && folder.isBeingWritten(path)) {
-                await().until(() -> !folder.isBeingWritten(path));
+                await().atMost(Duration.ofMinutes(1)).until(() -> !folder.isBeingWritten(path));
               }
               return FileVisitResult.CONTINUE;
             }

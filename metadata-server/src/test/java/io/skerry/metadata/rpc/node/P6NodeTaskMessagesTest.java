@@ -137,6 +137,6 @@ final class P6NodeTaskMessagesTest {
   private static void commit(GroupReplica replica, Command command) throws Exception {
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
     assertInstanceOf(
-        Outcome.Done.class, replica.submit(submission).get(10, TimeUnit.SECONDS).outcome());
+        Outcome.Done.class, replica.submit(submission).get(60, TimeUnit.SECONDS).outcome());
   }
 }

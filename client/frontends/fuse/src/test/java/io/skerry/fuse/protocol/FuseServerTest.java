@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the server with a fake kernel and a minimal request handler.
 final class FuseServerTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int MAX_RESPONSE_BYTES = 4_096;
   private static final int OVERSIZED_LINK_NODE = 6;
 

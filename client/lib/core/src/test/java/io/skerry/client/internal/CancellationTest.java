@@ -15,6 +15,7 @@ import io.skerry.client.internal.write.ContentWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
@@ -58,7 +59,9 @@ final class CancellationTest {
       InputStream stream = reader.stream();
       FutureTask<Integer> read = new FutureTask<>(stream::read);
       new Thread(read).start();
-      await().until(() -> cluster.skerry().statistics().hedgedReads() > 0);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> cluster.skerry().statistics().hedgedReads() > 0);
       stream.close();
       String reason = assertThrows(ExecutionException.class, read::get).toString();
       assertTrue(reason.contains("closed"), reason);

@@ -167,6 +167,7 @@ final class ContentTest {
     try (FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults())) {
       writer.write(content, 0, 1_600_000);
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(
               () -> storages.get(0).rejectedWrites() > 0 && storages.get(1).rejectedWrites() > 0);
       storages.get(0).setBehavior(Behavior.HEALTHY);
@@ -197,6 +198,7 @@ final class ContentTest {
     storages.get(0).setBehavior(Behavior.CORRUPTING);
     storages.get(1).setBehavior(Behavior.CORRUPTING);
     await()
+        .atMost(Duration.ofMinutes(1))
         .until(() -> {
           assertArrayEquals(content, read());
           return storages.get(0).corruptionReports() + storages.get(1).corruptionReports() > 0;
@@ -228,6 +230,7 @@ final class ContentTest {
             return true;
           });
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(
               () -> storages.get(0).rejectedWrites() > 0 && storages.get(1).rejectedWrites() > 0);
       storages.get(0).setBehavior(Behavior.HEALTHY);

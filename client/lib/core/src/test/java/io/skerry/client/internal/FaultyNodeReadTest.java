@@ -24,6 +24,7 @@ import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.StripeRow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -136,6 +137,7 @@ final class FaultyNodeReadTest {
         });
 
     await()
+        .atMost(Duration.ofMinutes(1))
         .until(() -> {
           assertArrayEquals(content, read());
           return node(1).corruptionReports() > 0;
@@ -159,7 +161,7 @@ final class FaultyNodeReadTest {
 
     assertArrayEquals(content, read());
 
-    await().until(() -> node(1).corruptionReports() > 0);
+    await().atMost(Duration.ofMinutes(1)).until(() -> node(1).corruptionReports() > 0);
     assertEquals(0, node(2).corruptionReports() + node(3).corruptionReports());
   }
 

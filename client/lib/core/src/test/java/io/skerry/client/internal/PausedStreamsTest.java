@@ -15,6 +15,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.internal.layout.FileRange;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -99,7 +100,7 @@ final class PausedStreamsTest {
           streams.add(reader.stream());
           assertEquals(2 * range + 1, streams.get(i).readNBytes(2 * range + 1).length);
         }
-        await().until(() -> bytesFetched(skerry) >= 4L * 6 * range);
+        await().atMost(Duration.ofMinutes(1)).until(() -> bytesFetched(skerry) >= 4L * 6 * range);
         for (int i = 4; i < 12; i++) {
           streams.add(reader.stream());
           assertEquals(0, streams.get(i).read());

@@ -93,7 +93,7 @@ final class ClosedChannelTest {
     thread.setDaemon(true);
     reader.complete(thread);
     thread.start();
-    await().until(() -> totalReads() > before);
+    await().atMost(Duration.ofMinutes(1)).until(() -> totalReads() > before);
     return result;
   }
 

@@ -166,7 +166,7 @@ class OfflineReplicaTest {
     assertEquals(
         List.of("b", "empty"), replica.list("x/y").stream().map(ReplicaEntry::name).toList());
     assertThrows(NoSuchFileException.class, () -> read("gone/file"));
-    await().until(() -> replica.status().state() == SyncStatus.State.OFFLINE);
+    await().atMost(TIMEOUT).until(() -> replica.status().state() == SyncStatus.State.OFFLINE);
     assertEquals(3, replica.status().pendingBytes());
     assertThrows(TimeoutException.class, () -> replica.awaitSynced(Duration.ofMillis(1)));
     online = true;
@@ -275,7 +275,7 @@ class OfflineReplicaTest {
     replica.awaitSynced(TIMEOUT);
     clusterId = "other";
     restart(true);
-    await().until(() -> replica.status().message().contains("belongs to cluster"));
+    await().atMost(TIMEOUT).until(() -> replica.status().message().contains("belongs to cluster"));
     remotePath = "/demo/other";
     assertTrue(
         assertThrows(IOException.class, () -> restart(true))

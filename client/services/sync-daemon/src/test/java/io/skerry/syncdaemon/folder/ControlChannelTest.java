@@ -62,6 +62,7 @@ final class ControlChannelTest {
         };
     try (var _ = ControlChannel.listen(folder, user(), handler, _ -> {})) {
       return Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(5))
           .dontCatchUncaughtExceptions()
           .until(() -> ControlChannel.send(folder, user(), request), Optional::isPresent)

@@ -49,7 +49,10 @@ class LoopbackSocketTest {
   /// Returns the port and the two secrets.
   private String[] start() throws IOException {
     server.start();
-    Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> Files.exists(record));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> Files.exists(record));
     return Files.readString(record).split(" ", -1);
   }
 

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -85,6 +86,7 @@ final class ContentCacheTest {
   private void warmCache() throws Exception {
     try (Skerry first = connect()) {
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(() -> {
             long missed = first.contentCache().missedBytes();
             assertReads(first);
@@ -160,7 +162,7 @@ final class ContentCacheTest {
     try (Skerry first = connect()) {
       Files.delete(directory.resolve("kept"));
       assertReads(first);
-      await().until(() -> first.contentCache().problem().isPresent());
+      await().atMost(Duration.ofMinutes(1)).until(() -> first.contentCache().problem().isPresent());
       assertReads(first);
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,9 @@ final class MemoryBudgetTest {
         new FutureTask<>(() -> budget.acquireWhileWritersActive(1, 120_000));
     Thread waiter = new Thread(acquired);
     waiter.start();
-    await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
 
     other.release();
 

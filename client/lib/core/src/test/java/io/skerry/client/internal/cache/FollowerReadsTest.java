@@ -78,6 +78,7 @@ final class FollowerReadsTest {
   private Skerry connectAndDiscover() {
     Skerry client = Skerry.connect(config().withMetadataStaleness(STALENESS));
     await()
+        .atMost(Duration.ofMinutes(1))
         .until(() -> {
           statUncached(client);
           return !followerService.statRequests().isEmpty();

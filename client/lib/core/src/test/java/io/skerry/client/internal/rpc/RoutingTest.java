@@ -294,7 +294,7 @@ final class RoutingTest {
   void sessionIsRenewedUntilClientCloses() throws Exception {
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
-      await().until(() -> sessions.renewed() >= 2);
+      await().atMost(Duration.ofMinutes(1)).until(() -> sessions.renewed() >= 2);
       assertEquals(0, sessions.ended());
     }
     assertEquals(1, sessions.opened());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.RequestId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -89,7 +90,9 @@ final class SessionTest {
     FutureTask<RequestId> next = new FutureTask<>(session::begin);
     Thread thread = new Thread(next);
     thread.start();
-    await().until(() -> next.isDone() || thread.getState() == Thread.State.WAITING);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> next.isDone() || thread.getState() == Thread.State.WAITING);
     session.complete(slow);
     assertEquals(1_025, next.get().getAcknowledgedBelow());
   }

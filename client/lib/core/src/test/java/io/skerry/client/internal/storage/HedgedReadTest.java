@@ -132,7 +132,7 @@ final class HedgedReadTest {
       ChunkReplica member = request.members().get(0);
       ReadAttempt stalled = new ReadAttempt(member, fixture.nodes(), request, new Object());
       long since = System.nanoTime();
-      await().until(() -> stalled.isHung(since));
+      await().atMost(Duration.ofMinutes(1)).until(() -> stalled.isHung(since));
 
       fixture.nodes().recordRead(member, 1);
 

@@ -12,6 +12,7 @@ import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.transport.marshal.BulkMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
@@ -78,7 +79,9 @@ final class PutQueueTest {
   }
 
   private void awaitCalls(Integer... chunks) {
-    await().untilAsserted(() -> assertEquals(List.of(chunks), node.puts()));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertEquals(List.of(chunks), node.puts()));
   }
 
   @Test

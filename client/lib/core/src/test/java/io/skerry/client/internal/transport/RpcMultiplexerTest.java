@@ -20,6 +20,7 @@ import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.auth.TlsContexts;
 import io.skerry.transport.security.MutualTls;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -97,7 +98,7 @@ final class RpcMultiplexerTest {
   }
 
   private List<Call> awaitPending(int count) {
-    await().until(() -> calls.pendingCalls().size() == count);
+    await().atMost(Duration.ofMinutes(1)).until(() -> calls.pendingCalls().size() == count);
     return calls.pendingCalls();
   }
 

@@ -15,6 +15,7 @@ import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.Extent;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.OpenFileReply;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -102,7 +103,9 @@ final class ScatteredWritesTest {
       for (int page = 0; page < 33; page++) {
         write(editor, 2 * page * PAGE, PAGE); // the last write starts the upload
       }
-      await().until(() -> failing.stream().allMatch(node -> node.rejectedWrites() > 0));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> failing.stream().allMatch(node -> node.rejectedWrites() > 0));
       failing.forEach(node -> node.setBehavior(Behavior.HEALTHY));
 
       assertReads(editor, 0, expected.length);

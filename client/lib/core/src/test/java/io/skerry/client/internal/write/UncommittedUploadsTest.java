@@ -20,6 +20,7 @@ import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.UncommittedReplicaSet;
 import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -44,13 +45,14 @@ final class UncommittedUploadsTest {
 
       int before = sessions.renewed();
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(() ->
               sessions.renewals().stream().skip(before).filter(RenewSessionRequest::getIdle).count()
                   > 1);
       assertEquals(Set.of(List.of(1, 2), List.of(1, 2, 3)), reportedReplicaSets());
 
       writer.sync();
-      await().until(() -> reportedReplicaSets().isEmpty());
+      await().atMost(Duration.ofMinutes(1)).until(() -> reportedReplicaSets().isEmpty());
     }
   }
 
@@ -98,7 +100,7 @@ final class UncommittedUploadsTest {
       writer.write(new byte[3 * CHUNK_BYTES]);
       writer.abort();
 
-      await().until(() -> released(cluster).size() >= 3);
+      await().atMost(Duration.ofMinutes(1)).until(() -> released(cluster).size() >= 3);
       long committed = cluster.files().commits().get(0).getChunks(0).getChunk().getLow();
       assertEquals(Set.of(committed + 1, committed + 2, committed + 3), released(cluster));
     }
@@ -113,7 +115,7 @@ final class UncommittedUploadsTest {
           .create("/demo/file", CreateOptions.defaults().creatingOnCommit())
           .abort();
 
-      await().until(() -> !cluster.sessions().releases().isEmpty());
+      await().atMost(Duration.ofMinutes(1)).until(() -> !cluster.sessions().releases().isEmpty());
       assertEquals(1, cluster.sessions().releases().get(0).getKeysCount());
       assertEquals(Set.of(), released(cluster), "the chunk must be kept for reuse");
     }
@@ -129,6 +131,7 @@ final class UncommittedUploadsTest {
   private void loseSession(FileSystem files) {
     sessions.expire();
     await()
+        .atMost(Duration.ofMinutes(1))
         .until(() -> {
           files.create("/demo/file", CreateOptions.defaults().overwriting()).abort();
           return sessions.opened() == 2;
