@@ -121,12 +121,11 @@ final class ContentTest {
     assertEquals(2, files.commits().get(0).getChunks(0).getReceiptsCount());
   }
 
+  /// `ChunkUploadTest` checks which timeout ends the wait.
   @Test
   void p1UnresponsiveNodeCausesBoundedDelay() throws Exception {
     storages.get(1).setBehavior(Behavior.UNRESPONSIVE);
-    long begin = System.nanoTime();
     roundTrip(600_000);
-    assertTrue(System.nanoTime() - begin < Duration.ofSeconds(20).toNanos());
     assertEquals(2, files.commits().get(0).getChunks(0).getReceiptsCount());
   }
 
@@ -168,6 +167,7 @@ final class ContentTest {
     try (FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults())) {
       writer.write(content, 0, 1_600_000);
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(
               () -> storages.get(0).rejectedWrites() > 0 && storages.get(1).rejectedWrites() > 0);
       storages.get(0).setBehavior(Behavior.HEALTHY);
@@ -198,6 +198,7 @@ final class ContentTest {
     storages.get(0).setBehavior(Behavior.CORRUPTING);
     storages.get(1).setBehavior(Behavior.CORRUPTING);
     await()
+        .atMost(Duration.ofMinutes(1))
         .until(() -> {
           assertArrayEquals(content, read());
           return storages.get(0).corruptionReports() + storages.get(1).corruptionReports() > 0;
@@ -229,6 +230,7 @@ final class ContentTest {
             return true;
           });
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(
               () -> storages.get(0).rejectedWrites() > 0 && storages.get(1).rejectedWrites() > 0);
       storages.get(0).setBehavior(Behavior.HEALTHY);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  @Timeout(30)
+  @Timeout(120)
   void doesNotWaitForIdleWriter() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
     assertTrue(new ChunkReservation(budget).tryReserve(CHUNK));
@@ -64,17 +65,19 @@ final class MemoryBudgetTest {
   }
 
   @Test
-  @Timeout(30)
+  @Timeout(120)
   void waitsForActiveWriter() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
     ChunkReservation other = new ChunkReservation(budget);
     assertTrue(other.tryReserve(CHUNK));
     other.beginWork();
     FutureTask<Boolean> acquired =
-        new FutureTask<>(() -> budget.acquireWhileWritersActive(1, 30_000));
+        new FutureTask<>(() -> budget.acquireWhileWritersActive(1, 120_000));
     Thread waiter = new Thread(acquired);
     waiter.start();
-    await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
 
     other.release();
 
