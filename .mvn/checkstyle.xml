@@ -68,9 +68,9 @@
     <property name="files" value="[\\/](proto[\\/]files|transfer[\\/]local|src[\\/]test|testkit)[\\/]|[\\/](PortableFiles|SegmentWriter|JobLog|SyncState|QuorumLossRecovery)\.java"/>
     <property name="id" value="rename"/>
   </module>
-  <!-- One exhaustive switch each, with a line per table. -->
+  <!-- One exhaustive switch, with a line per table. -->
   <module name="SuppressionSingleFilter">
-    <property name="files" value="Row(En|De)coder\.java"/>
+    <property name="files" value="RowFormat\.java"/>
     <property name="checks" value="MethodLength"/>
   </module>
 </module>

@@ -73,9 +73,9 @@ final class ErrorProne {
       var findings = new StringWriter();
       try (var files = compiler.getStandardFileManager(null, null, null)) {
         var units = files.getJavaFileObjectsFromStrings(sources);
-        boolean clean = compiler.getTask(findings, files, null, options(), null, units).call();
+        boolean compiled = compiler.getTask(findings, files, null, options(), null, units).call();
         System.err.print(findings);
-        return clean;
+        return compiled && findings.toString().isEmpty();
       }
     }
 
@@ -86,7 +86,6 @@ final class ErrorProne {
       String libraries = Files.readString(classPathFile());
       return List.of(
           CHECKS,
-          "-Werror",
           "-proc:none",
           "-XDcompilePolicy=simple",
           "-XDaddTypeAnnotationsToSymbol=true",
