@@ -52,7 +52,11 @@ final class StorageScale {
     long startNanos = System.nanoTime();
     try (DataDirectory data =
         DataDirectory.open(
-            directory, field(identity, "cluster"), field(identity, "node"), Clock.systemUTC())) {
+            directory,
+            field(identity, "cluster"),
+            field(identity, "node"),
+            Clock.systemUTC(),
+            StoreResources.SMALL)) {
       System.out.printf("open_millis %d%n", (System.nanoTime() - startNanos) / 1_000_000);
       System.out.printf("open_kib %d%n", residentKibibytes() - residentBefore);
       var _ = data.tryDirectWrites();

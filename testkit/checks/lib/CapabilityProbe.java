@@ -59,7 +59,8 @@ final class CapabilityProbe {
             config.callTimeout(),
             Optional.empty());
     var request = AllocateChunksRequest.newBuilder().setNamespace("demo").setChunks(1);
-    return new MetadataCalls(router, new Sessions(router), Optional.empty())
+    return new MetadataCalls(
+            router, new Sessions(router, /* delegations= */ false), Optional.empty())
         .allocate(
             RemotePath.parse("/demo"),
             NamespaceServiceGrpc.getAllocateChunksMethod(),

@@ -30,7 +30,8 @@ final class IdleSessions {
             Optional.empty());
     Callable<Object> open =
         () ->
-            new MetadataCalls(router, new Sessions(router), Optional.empty())
+            new MetadataCalls(
+                    router, new Sessions(router, /* delegations= */ false), Optional.empty())
                 .callInSession(
                     "demo",
                     SessionServiceGrpc.getLeaseFilesMethod(),

@@ -49,7 +49,8 @@ final class SimulatedWriter {
             config.leaderHints(),
             config.callTimeout(),
             Optional.empty());
-    this.calls = new MetadataCalls(router, new Sessions(router), Optional.empty());
+    this.calls =
+        new MetadataCalls(router, new Sessions(router, /* delegations= */ false), Optional.empty());
   }
 
   /// Creates up to 256 files in an existing directory, and returns the chunk of the first.

@@ -5,8 +5,6 @@ import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.PauseAwareClock;
 import io.skerry.metadata.raft.transport.PeerReachability;
 import io.skerry.metadata.security.AvailableMasterKeys;
-import io.skerry.proto.types.FormatLevel;
-import io.skerry.proto.types.Release;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,20 +72,7 @@ public final class HeartbeatTracker {
       String corruption,
       String failedDisks,
       int formatLevel,
-      String version) {
-    /// Creates a report without master keys, corruption or failed disks.
-    public Report(Node.Space space, long skewMillis, Optional<Duration> certificateTtl) {
-      this(
-          space,
-          skewMillis,
-          certificateTtl,
-          AvailableMasterKeys.UNKNOWN,
-          "",
-          "",
-          FormatLevel.INITIAL,
-          Release.version());
-    }
-  }
+      String version) {}
 
   /// The status of a metadata server, voter or learner, as seen by the root group leader.
   public record Voter(Peer peer, boolean up, Duration heartbeatAge, Optional<Report> report) {

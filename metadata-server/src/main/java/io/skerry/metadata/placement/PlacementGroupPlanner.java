@@ -85,14 +85,6 @@ public final class PlacementGroupPlanner {
     }
   }
 
-  /// Returns the member lists of the groups to add, so that every live storage node is in
-  /// `groupsPerNode` groups of `replicas` members (fewer for small nodes). Empty if there are too
-  /// few nodes.
-  public static List<List<Integer>> plan(
-      List<Node> nodes, List<PlacementGroup> existing, int replicas, int groupsPerNode) {
-    return plan(nodes, existing, replicas, SiteReplicas.ANYWHERE, groupsPerNode);
-  }
-
   /// Plans groups under a site constraint. Empty if any of its sites has too few nodes.
   public static List<List<Integer>> plan(
       List<Node> all,

@@ -27,11 +27,6 @@ public record ListDirectory(
     Caller caller, FileTarget target, Optional<Name> after, int limit, boolean namesOnly) {
   public static final int MAX_LIMIT = 4096;
 
-  /// Creates a query that includes attributes.
-  public ListDirectory(Caller caller, FileTarget target, Optional<Name> after, int limit) {
-    this(caller, target, after, limit, /* namesOnly= */ false);
-  }
-
   /// A name and its inode.
   public record Entry(Name name, Inode inode) {}
 

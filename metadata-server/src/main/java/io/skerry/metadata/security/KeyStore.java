@@ -29,11 +29,6 @@ public final class KeyStore {
     this.loaded = load(text);
   }
 
-  /// Creates an in-memory key store.
-  public KeyStore(KeyStoreText text) {
-    this(Optional.empty(), text);
-  }
-
   /// Creates a key store file with one random key.
   public static KeyStore create(Path file, SecureRandom random) throws IOException {
     KeyStoreText text = new KeyStoreText(List.of(new KeyStoreText.Local(KeyWrap.newKey(random))));

@@ -24,6 +24,7 @@ import io.skerry.metadata.model.account.IdRange;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.withdrawal.WithdrawalLog;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.state.Outcome;
@@ -156,7 +157,7 @@ class P5WithdrawalCopyTest {
     Command command =
         switch (random.nextInt(20)) {
           case 0, 1, 2 -> new CreateUser(ADMIN, user, id, List.of());
-          case 3, 4 -> new CreateUserGroup(ADMIN, group, id);
+          case 3, 4 -> new CreateUserGroup(ADMIN, group, id, MentionedIds.NONE);
           case 5 -> new DeleteUser(live.tick(), ADMIN, user);
           case 6 -> new DeleteUserGroup(ADMIN, group, /* removeMembers= */ true);
           case 7 -> new RevokeUser(live.tick(), ADMIN, user);

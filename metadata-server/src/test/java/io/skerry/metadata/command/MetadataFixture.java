@@ -181,7 +181,7 @@ public final class MetadataFixture {
   }
 
   public long openSession(Caller caller) {
-    return runOk(new OpenSession(caller, nowMillis())).ids().get(0);
+    return runOk(new OpenSession(caller, nowMillis(), false)).ids().get(0);
   }
 
   public static FileTarget at(String path) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests session expiry with a 20 s lease and a grace period of 1,000 s.
 final class SessionLeasesTest {
-  private static final Session PLAIN = new Session(1, "user/alice", 0, 0);
+  private static final Session PLAIN = new Session(1, "user/alice", 0, 0, false);
   private static final Session LOCKING = PLAIN.withLocks(1);
 
   private long now;
@@ -75,7 +75,7 @@ final class SessionLeasesTest {
 
   @Test
   void sessionLimitIsPerUserAcrossTokenScopes() {
-    commit(new Session(2, "user/alice (read)", 0, 0));
+    commit(new Session(2, "user/alice (read)", 0, 0, false));
     for (int i = 1; i < SessionLeases.MAX_SESSIONS; i++) {
       assertTrue(leases.admit("user/alice"));
     }
@@ -114,7 +114,7 @@ final class SessionLeasesTest {
     for (int i = 0; i < SessionLeases.MAX_EXPIRED_SESSIONS; i++) {
       rows.commit(
           rows.appliedIndex() + 1,
-          List.of(new Change.Put(new Session(2L + i, "user/alice", 0, 0))));
+          List.of(new Change.Put(new Session(2L + i, "user/alice", 0, 0, false))));
     }
     assertFalse(expiredAfter(1));
     assertTrue(expiredAfter(701));

@@ -35,8 +35,10 @@ class BackupAndStoreHealthTest {
       new ExternalStore(1, "cold", "s3://acme/p", "", "", "", false);
   private static final Subject S1 = Subject.storageNode("s1");
   private static final Subject S2 = Subject.storageNode("s2");
-  private static final List<StoreStatus> WORKING = List.of(new StoreStatus(1, false, ""));
-  private static final List<StoreStatus> FAILING = List.of(new StoreStatus(1, false, "timed out"));
+  private static final List<StoreStatus> WORKING =
+      List.of(new StoreStatus(1, false, "", /* onOwnDisk= */ false));
+  private static final List<StoreStatus> FAILING =
+      List.of(new StoreStatus(1, false, "timed out", /* onOwnDisk= */ false));
 
   private final MetadataFixture fixture = new MetadataFixture();
   private Namespace namespace = fixture.store().get(Namespace.key(1)).orElseThrow();
@@ -188,7 +190,7 @@ class BackupAndStoreHealthTest {
   void takeoverAndLostDataAreProblems() {
     put(COLD);
     tiers.add(tier(false, 1));
-    List<StoreStatus> readOnly = List.of(new StoreStatus(1, true, ""));
+    List<StoreStatus> readOnly = List.of(new StoreStatus(1, true, "", /* onOwnDisk= */ false));
 
     assertEquals(List.of(ProblemCode.STORE_DATA_DAMAGED), codes(tiering(WORKING, readOnly)));
     assertEquals(

@@ -111,7 +111,7 @@ class RepairReportTest {
   void writerIsAwaitedUntilFullMemberHasItsChunk() throws RejectedException {
     PlacementGroup group = group(1, State.LEAVING, State.FULL);
     Allocation allocation = new Allocation(7, chunk(1), MetadataFixture.NAMESPACE, 1, 1);
-    state.put(new Session(7, "user/alice", 0, 0));
+    state.put(new Session(7, "user/alice", 0, 0, false));
     state.put(allocation);
     assertFalse(
         new BlockingWriters(repairState).needsLeavingMembers(group),
@@ -143,7 +143,7 @@ class RepairReportTest {
   @Test
   void writerIsAwaitedForAtMostOneDay() throws RejectedException {
     PlacementGroup group = group(1, State.LEAVING, State.FULL);
-    state.put(new Session(7, "user/alice", 0, 0));
+    state.put(new Session(7, "user/alice", 0, 0, false));
     state.put(new Allocation(7, chunk(1), MetadataFixture.NAMESPACE, 1, 1));
     assertFalse(
         RepairMonitor.isBlockedByWriters(group, Duration.ZERO, new BlockingWriters(repairState)));

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.security.AvailableMasterKeys;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Release;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -86,7 +88,17 @@ class ClockSkewDetectorTest {
 
   private static HeartbeatTracker.Voter voter(String name, Node.Space space, long skewMillis) {
     return voter(
-        name, Optional.of(new HeartbeatTracker.Report(space, skewMillis, Optional.empty())));
+        name,
+        Optional.of(
+            new HeartbeatTracker.Report(
+                space,
+                skewMillis,
+                Optional.empty(),
+                AvailableMasterKeys.UNKNOWN,
+                "",
+                "",
+                FormatLevel.INITIAL,
+                Release.version())));
   }
 
   private static HeartbeatTracker.Voter unknown(String name) {

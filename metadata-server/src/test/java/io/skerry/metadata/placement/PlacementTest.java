@@ -8,6 +8,7 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,12 +50,13 @@ class PlacementTest {
   void planOfFourNodesAtTwoSitesIsPinned() {
     assertEquals(
         List.of(List.of(1, 2, 3), List.of(4, 1, 2), List.of(3, 4, 1), List.of(2, 3, 4)),
-        PlacementGroupPlanner.plan(twoSites(4), List.of(), 3, 3));
+        PlacementGroupPlanner.plan(twoSites(4), List.of(), 3, SiteReplicas.ANYWHERE, 3));
   }
 
   @Test
   void everyNodeIsInEnoughGroupsAndLoadIsEven() {
-    List<List<Integer>> plan = PlacementGroupPlanner.plan(twoSites(12), List.of(), 3, 16);
+    List<List<Integer>> plan =
+        PlacementGroupPlanner.plan(twoSites(12), List.of(), 3, SiteReplicas.ANYWHERE, 16);
 
     load(plan).values().forEach(count -> assertTrue(count >= 16 && count <= 18, "" + count));
     assertEquals(12, load(plan).size());
@@ -66,8 +68,10 @@ class PlacementTest {
 
   @Test
   void newNodeGetsNewGroupsAndExistingGroupsRemain() {
-    List<List<Integer>> first = PlacementGroupPlanner.plan(twoSites(4), List.of(), 3, 16);
-    List<List<Integer>> more = PlacementGroupPlanner.plan(twoSites(5), groups(first), 3, 16);
+    List<List<Integer>> first =
+        PlacementGroupPlanner.plan(twoSites(4), List.of(), 3, SiteReplicas.ANYWHERE, 16);
+    List<List<Integer>> more =
+        PlacementGroupPlanner.plan(twoSites(5), groups(first), 3, SiteReplicas.ANYWHERE, 16);
 
     assertEquals(16, more.stream().filter(members -> members.contains(5)).count());
     assertEquals(16, more.size());
@@ -75,7 +79,7 @@ class PlacementTest {
     all.addAll(more);
     assertEquals(
         List.of(),
-        PlacementGroupPlanner.plan(twoSites(5), groups(all), 3, 16),
+        PlacementGroupPlanner.plan(twoSites(5), groups(all), 3, SiteReplicas.ANYWHERE, 16),
         "no further groups are needed");
   }
 
@@ -84,8 +88,14 @@ class PlacementTest {
     List<Integer> some = List.of(1, 2, 3);
     List<PlacementGroup> groups = groups(List.of(some, some, some, some, List.of(4, 2, 3)));
     groups.add(new PlacementGroup(6, 1, List.of(4, 2, 3)));
-    assertEquals(List.of(), PlacementGroupPlanner.plan(twoSites(4), groups, 3, 4), "two of four");
-    assertEquals(3, PlacementGroupPlanner.plan(twoSites(4), groups, 3, 5).size(), "two of five");
+    assertEquals(
+        List.of(),
+        PlacementGroupPlanner.plan(twoSites(4), groups, 3, SiteReplicas.ANYWHERE, 4),
+        "two of four");
+    assertEquals(
+        3,
+        PlacementGroupPlanner.plan(twoSites(4), groups, 3, SiteReplicas.ANYWHERE, 5).size(),
+        "two of five");
   }
 
   @Test
@@ -93,7 +103,8 @@ class PlacementTest {
     List<Node> nodes = new ArrayList<>(twoSites(4));
     Node.Space small = new Node.Space(1L << 38, 1L << 38);
     nodes.add(node(5, "a", "r1", true).withState(true, "h:5", small));
-    List<List<Integer>> plan = PlacementGroupPlanner.plan(nodes, List.of(), 3, 16);
+    List<List<Integer>> plan =
+        PlacementGroupPlanner.plan(nodes, List.of(), 3, SiteReplicas.ANYWHERE, 16);
     assertTrue(load(plan).getOrDefault(5, 0) < 10, () -> load(plan).toString());
   }
 
@@ -104,28 +115,36 @@ class PlacementTest {
       long bytes = id <= 9 ? 10L << 40 : 1L << 40;
       nodes.add(node(id, "a", "r1", true).withState(true, "h:" + id, new Node.Space(bytes, bytes)));
     }
-    List<List<Integer>> plan = PlacementGroupPlanner.plan(nodes, List.of(), 3, 16);
+    List<List<Integer>> plan =
+        PlacementGroupPlanner.plan(nodes, List.of(), 3, SiteReplicas.ANYWHERE, 16);
     assertTrue(load(plan).getOrDefault(12, 0) <= 3, () -> load(plan).toString());
   }
 
   @Test
   void noGroupsAreCreatedWithTooFewNodes() {
-    assertEquals(List.of(), PlacementGroupPlanner.plan(twoSites(2), List.of(), 3, 16));
+    assertEquals(
+        List.of(),
+        PlacementGroupPlanner.plan(twoSites(2), List.of(), 3, SiteReplicas.ANYWHERE, 16));
     List<Node> oneDown = new ArrayList<>(twoSites(2));
     oneDown.add(node(3, "a", "r3", false));
-    assertEquals(List.of(), PlacementGroupPlanner.plan(oneDown, List.of(), 3, 16));
+    assertEquals(
+        List.of(), PlacementGroupPlanner.plan(oneDown, List.of(), 3, SiteReplicas.ANYWHERE, 16));
   }
 
   @Test
   void exactlyEnoughNodesShareManyGroups() {
-    assertEquals(16, PlacementGroupPlanner.plan(twoSites(3), List.of(), 3, 16).size());
+    assertEquals(
+        16,
+        PlacementGroupPlanner.plan(twoSites(3), List.of(), 3, SiteReplicas.ANYWHERE, 16).size());
   }
 
   @Test
   void choiceBySeedIsPinned() {
     ClusterMap map =
         new ClusterMap(
-            twoSites(4), groups(PlacementGroupPlanner.plan(twoSites(4), List.of(), 3, 16)));
+            twoSites(4),
+            groups(
+                PlacementGroupPlanner.plan(twoSites(4), List.of(), 3, SiteReplicas.ANYWHERE, 16)));
     List<Integer> chosen = new ArrayList<>();
     for (long seed = 0; seed < 6; seed++) {
       chosen.add(Placement.choose(map, POLICY, seed, List.of()).orElseThrow().id());

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +71,11 @@ final class RebalanceSimulator {
   void createGroups() {
     for (List<Integer> members :
         PlacementGroupPlanner.plan(
-            List.copyOf(nodes.values()), List.copyOf(groups.values()), REPLICAS, GROUPS_PER_NODE)) {
+            List.copyOf(nodes.values()),
+            List.copyOf(groups.values()),
+            REPLICAS,
+            SiteReplicas.ANYWHERE,
+            GROUPS_PER_NODE)) {
       int id = groups.size() + 1;
       groups.put(id, new PlacementGroup(id, 1, members));
       changedAt.put(id, clock);

@@ -173,7 +173,7 @@ class FindNamesTest {
   private Optional<List<ListDirectory.Entry>> list(Caller caller, String path) {
     try {
       return Optional.of(
-          new ListDirectory(caller, at(path), Optional.empty(), 100)
+          new ListDirectory(caller, at(path), Optional.empty(), 100, /* namesOnly= */ false)
               .execute(fixture.store())
               .entries());
     } catch (RejectedException e) {

@@ -62,7 +62,8 @@ final class LocateEntriesTest {
   private LocateEntries.Located list(Caller caller, String path, int maxExtents)
       throws RejectedException {
     ListDirectory listing =
-        new ListDirectory(caller, MetadataFixture.at(path), Optional.empty(), 100);
+        new ListDirectory(
+            caller, MetadataFixture.at(path), Optional.empty(), 100, /* namesOnly= */ false);
     return new LocateEntries(listing, maxExtents).execute(fixture.store());
   }
 

@@ -35,7 +35,8 @@ class QueryTest {
     Optional<Name> after = Optional.empty();
     boolean more = true;
     while (more) {
-      ListDirectory.Page page = new ListDirectory(BOB, at(""), after, 2).execute(fixture.store());
+      ListDirectory.Page page =
+          new ListDirectory(BOB, at(""), after, 2, /* namesOnly= */ false).execute(fixture.store());
       page.entries().forEach(entry -> listed.add(entry.name().value()));
       after = Optional.of(page.entries().get(page.entries().size() - 1).name());
       more = page.more();

@@ -157,14 +157,14 @@ final class GroupReplicaTest {
   void retryReturnsOriginalOutcomeAfterFailover() throws Exception {
     Command session =
         state -> {
-          state.put(new Session(1, "user/alice", 1, 0));
+          state.put(new Session(1, "user/alice", 1, 0, false));
           return Outcome.done();
         };
     cluster.commit(new Submission(Caller.SERVICE, Optional.empty(), session));
     Submission request =
         new Submission(
             new Caller("user/alice", 1000, 1000, List.of(), false),
-            Optional.of(new RequestKey(1, 1, 1)),
+            Optional.of(new RequestKey(1, 1, 1, 0)),
             MetadataFixture.fileChange(state -> Outcome.done(state.add(Counter.Kind.UID, 0, 1))));
     Committed first = cluster.commit(request);
     cluster.stop(cluster.leader());

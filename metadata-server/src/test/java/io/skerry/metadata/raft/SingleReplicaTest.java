@@ -492,7 +492,7 @@ final class SingleReplicaTest {
       Submission fromClient =
           new Submission(
               Caller.SERVICE,
-              Optional.of(new RequestKey(1, 1, 1)),
+              Optional.of(new RequestKey(1, 1, 1, 0)),
               new MakeDirectory(1, Caller.SERVICE, MetadataFixture.at("d"), Mode.of(0755)));
       CompletableFuture<Committed> response = replica.submit(fromClient);
       ExecutionException failure =

@@ -87,7 +87,7 @@ final class ObjectFixture {
     }
     long key = fixture.allocateFileKeys(caller, session, 1).getFirst();
     return new ObjectData.Uploaded(
-        new CreateFile.Content(session, key, chunks, OptionalLong.empty()));
+        new CreateFile.Content(session, key, chunks, OptionalLong.empty(), /* keepOpen= */ false));
   }
 
   /// Writes an object with the ETag `e` and its size. A key that ends in `/` has no data.

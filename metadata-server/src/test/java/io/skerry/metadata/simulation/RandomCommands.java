@@ -364,7 +364,8 @@ final class RandomCommands {
       return new CreateFile.Empty(fixture.key(), allocation(session));
     }
     long key = chance(30) ? 1L << 40 : pick(keys);
-    return new CreateFile.Content(session, key, newChunks(session), OptionalLong.empty());
+    return new CreateFile.Content(
+        session, key, newChunks(session), OptionalLong.empty(), /* keepOpen= */ false);
   }
 
   private List<Long> someAllocatedChunks(long session) {

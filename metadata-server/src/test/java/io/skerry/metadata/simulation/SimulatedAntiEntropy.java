@@ -10,6 +10,7 @@ import io.skerry.metadata.maintenance.antientropy.ChunkTracker;
 import io.skerry.metadata.maintenance.antientropy.DigestProbe;
 import io.skerry.metadata.maintenance.antientropy.DigestResult;
 import io.skerry.metadata.maintenance.antientropy.DigestSnapshot;
+import io.skerry.metadata.maintenance.antientropy.Memberships;
 import io.skerry.metadata.maintenance.antientropy.NodeVerifier;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
@@ -123,7 +124,8 @@ final class SimulatedAntiEntropy {
     current.rows().stream().map(Row::key).forEach(keys::add);
     assertTrue(index.step(before, current, keys, maxRows));
     before = current;
-    snapshot = DigestSnapshot.of(current, index, current.appliedIndex(), 1);
+    snapshot =
+        DigestSnapshot.of(current, index, current.appliedIndex(), 1, new Memberships(current));
     verifiers.forEach(this::evaluate);
     List<RowKey<Inconsistency>> obsolete =
         current.all(Inconsistency.class).stream()

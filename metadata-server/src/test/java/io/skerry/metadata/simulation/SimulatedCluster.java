@@ -36,6 +36,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -312,11 +313,17 @@ final class SimulatedCluster {
     List<PlacementGroup> groups = root.all(PlacementGroup.class);
     List<List<Integer>> newGroups =
         PlacementGroupPlanner.plan(
-            nodes, groups.stream().filter(group -> !group.isStriped()).toList(), REPLICAS, 2);
-    runOnRoot(new AddPlacementGroups(newGroups));
+            nodes,
+            groups.stream().filter(group -> !group.isStriped()).toList(),
+            REPLICAS,
+            SiteReplicas.ANYWHERE,
+            2);
+    runOnRoot(new AddPlacementGroups(newGroups, SiteReplicas.ANYWHERE));
     var stripes = Stripes.asGroups(groups, new Stripes.Kind(REPLICAS, Optional.empty()));
     runOnRoot(
-        new AddStripes(PlacementGroupPlanner.plan(nodes, stripes, REPLICAS, 1), Optional.empty()));
+        new AddStripes(
+            PlacementGroupPlanner.plan(nodes, stripes, REPLICAS, SiteReplicas.ANYWHERE, 1),
+            Optional.empty()));
   }
 
   private void plan() {

@@ -77,7 +77,7 @@ final class SimulatedCompaction {
       return Optional.empty();
     }
     if (session == 0) {
-      session = runOk(new OpenSession(WORKER, fixture.nowMillis())).ids().get(0);
+      session = runOk(new OpenSession(WORKER, fixture.nowMillis(), false)).ids().get(0);
     }
     int from = random.nextInt(all.size());
     Extent first = all.get(from);
@@ -173,7 +173,8 @@ final class SimulatedCompaction {
         first.inode(),
         plan.extents(),
         plan.key(),
-        chunk);
+        chunk,
+        Optional.empty());
   }
 
   private long events() {

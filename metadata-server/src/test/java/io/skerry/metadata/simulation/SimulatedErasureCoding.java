@@ -64,7 +64,7 @@ final class SimulatedErasureCoding {
   private Plan begin(Chunk chunk) {
     if (session == 0) {
       runOk(fixture.stripe(STRIPE, List.of(1, 2, 3)));
-      session = runOk(new OpenSession(WORKER, fixture.nowMillis())).ids().get(0);
+      session = runOk(new OpenSession(WORKER, fixture.nowMillis(), false)).ids().get(0);
     }
     AllocationRequest allocation =
         new AllocationRequest(session, 1, random.nextLong(), List.of(), 0);

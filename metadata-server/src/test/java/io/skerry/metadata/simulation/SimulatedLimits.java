@@ -213,7 +213,8 @@ final class SimulatedLimits {
   /// Acquires shared locks on every second byte, for successive owners, until the limit is reached.
   /// Bytes with an exclusive lock are skipped.
   private void exhaustLocks(ModelNode file) {
-    lockSession = runOk(new OpenSession(MetadataFixture.ADMIN, fixture.nowMillis())).ids().get(0);
+    lockSession =
+        runOk(new OpenSession(MetadataFixture.ADMIN, fixture.nowMillis(), false)).ids().get(0);
     for (int i = 0; i < 4 * ModelLocks.MAX_LOCKS_PER_FILE; i += 2) {
       Lock.Owner owner = new Lock.Owner(lockSession, Lock.Kind.RANGE, i / ModelLocks.BYTES);
       int offset = i % ModelLocks.BYTES;

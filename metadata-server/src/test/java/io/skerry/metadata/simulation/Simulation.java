@@ -302,7 +302,8 @@ final class Simulation {
     Batch batch = new Batch(fixture.store(), leases);
     Outcome outcome =
         batch.execute(
-            new Submission(caller, Optional.empty(), new OpenSession(caller, fixture.nowMillis())));
+            new Submission(
+                caller, Optional.empty(), new OpenSession(caller, fixture.nowMillis(), false)));
     commit(batch);
     return new Client(id(outcome));
   }

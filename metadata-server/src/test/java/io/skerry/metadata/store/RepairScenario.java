@@ -20,6 +20,7 @@ import io.skerry.metadata.maintenance.antientropy.ChunkTracker;
 import io.skerry.metadata.maintenance.antientropy.DigestProbe;
 import io.skerry.metadata.maintenance.antientropy.DigestResult;
 import io.skerry.metadata.maintenance.antientropy.DigestSnapshot;
+import io.skerry.metadata.maintenance.antientropy.Memberships;
 import io.skerry.metadata.maintenance.antientropy.NodeVerifier;
 import io.skerry.metadata.maintenance.erasure.ErasureCodingScheduler;
 import io.skerry.metadata.maintenance.repair.NodeTasks;
@@ -170,7 +171,8 @@ final class RepairScenario {
 
   private void searchLostReplica() {
     NodeVerifier verifier = new NodeVerifier(HEALTHY, new AtomicLong()::incrementAndGet);
-    DigestSnapshot snapshot = DigestSnapshot.of(rows, tracker, 0, 1).orElseThrow();
+    DigestSnapshot snapshot =
+        DigestSnapshot.of(rows, tracker, 0, 1, new Memberships(rows)).orElseThrow();
     List<ChunkDifference> found = List.of();
     for (int round = 0; round < 100 && found.isEmpty(); round++) {
       List<DigestResult> results =
@@ -228,7 +230,8 @@ final class RepairScenario {
   private void idleHeartbeat() {
     assertEquals(List.of(), tasks.deletes(rows, HEALTHY, 0, _ -> false));
     assertEquals(List.of(), tasks.fetches(rows, HEALTHY));
-    DigestSnapshot snapshot = DigestSnapshot.of(rows, tracker, 0, 1).orElseThrow();
+    DigestSnapshot snapshot =
+        DigestSnapshot.of(rows, tracker, 0, 1, new Memberships(rows)).orElseThrow();
     assertEquals(1, new NodeVerifier(HEALTHY, () -> 1).nextProbes(snapshot, 0).size());
   }
 

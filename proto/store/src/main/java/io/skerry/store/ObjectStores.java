@@ -20,12 +20,6 @@ public final class ObjectStores {
     return backend(store, cluster, credentials, StallGuard.TIMEOUT);
   }
 
-  /// Like [#open], with the time without progress after which a request fails.
-  public static ObjectStore openWithTimeout(
-      StoreDescriptor store, String cluster, Optional<Path> credentials, Duration timeout) {
-    return backend(store, cluster, credentials, timeout);
-  }
-
   static Backend backend(
       StoreDescriptor store, String cluster, Optional<Path> credentials, Duration timeout) {
     return switch (StoreUrl.parse(store.url())) {

@@ -11,11 +11,6 @@ import io.skerry.proto.rpc.StoreReport;
 public record StoreStatus(int store, boolean readOnly, String problem, boolean onOwnDisk) {
   private static final int MAX_PROBLEM_CHARS = 1_000;
 
-  /// Describes a store that is independent of the server.
-  public StoreStatus(int store, boolean readOnly, String problem) {
-    this(store, readOnly, problem, /* onOwnDisk= */ false);
-  }
-
   /// Reduces the problem to one line of bounded length, because it comes from another server.
   public static StoreStatus fromProto(StoreReport report) {
     String problem = report.getProblem();

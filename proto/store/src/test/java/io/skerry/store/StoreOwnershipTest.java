@@ -66,7 +66,7 @@ class StoreOwnershipTest {
     StoreRegistry restored = registry(RESTORED);
     ObjectStore store = restored.forReading(1);
 
-    assertEquals(List.of(new StoreStatus(1, true, "")), restored.status());
+    assertEquals(List.of(new StoreStatus(1, true, "", /* onOwnDisk= */ false)), restored.status());
     assertArrayEquals(DATA, store.get("packs/a"));
     assertFails(Kind.NOT_OWNER, () -> restored.forWriting(1));
     assertFails(Kind.NOT_OWNER, () -> store.delete("packs/a"));
@@ -78,7 +78,7 @@ class StoreOwnershipTest {
     restored.takeOwnership(1);
 
     store.delete("packs/a");
-    assertEquals(List.of(new StoreStatus(1, false, "")), restored.status());
+    assertEquals(List.of(new StoreStatus(1, false, "", /* onOwnDisk= */ false)), restored.status());
     assertFails(Kind.NOT_OWNER, () -> registry(ORIGINAL).forWriting(1));
   }
 

@@ -17,11 +17,6 @@ public record EncryptedRun(
     lengths = List.copyOf(lengths);
   }
 
-  /// Creates a run of uncompressed blocks.
-  public EncryptedRun(int firstBlock, List<Integer> checksums, ByteBuffer payload) {
-    this(firstBlock, checksums, List.of(), payload);
-  }
-
   /// Copies blocks into a run with explicit lengths, and computes their checksums.
   public static EncryptedRun concat(int firstBlock, List<ByteBuffer> blocks) {
     List<Integer> lengths = blocks.stream().map(ByteBuffer::remaining).toList();

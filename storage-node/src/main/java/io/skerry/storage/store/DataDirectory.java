@@ -80,12 +80,6 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     }
   }
 
-  /// Opens the directory with [StoreResources#SMALL].
-  public static DataDirectory open(Path directory, String cluster, String node, Clock clock)
-      throws StartRefusedException {
-    return open(directory, cluster, node, clock, StoreResources.SMALL);
-  }
-
   /// Opens the directory, initializing it if it is missing or empty.
   ///
   /// @throws StartRefusedException if it belongs to another node or is corrupt

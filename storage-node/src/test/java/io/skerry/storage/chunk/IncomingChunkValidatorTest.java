@@ -39,7 +39,7 @@ final class IncomingChunkValidatorTest {
   void rejectsBlockAfterShortBlock() {
     validator.accept(CHUNK.run(0, 6));
     EncryptedRun more = CHUNK.run(0, 1);
-    EncryptedRun trailing = new EncryptedRun(6, more.checksums(), more.payload());
+    EncryptedRun trailing = new EncryptedRun(6, more.checksums(), List.of(), more.payload());
     assertRejected(ErrorCode.INVALID_ARGUMENT, () -> validator.accept(trailing));
   }
 
@@ -54,9 +54,9 @@ final class IncomingChunkValidatorTest {
   @Test
   void rejectsPayloadSizeInconsistentWithChecksumCount() {
     EncryptedRun run = CHUNK.run(0, 2);
-    EncryptedRun fewer = new EncryptedRun(0, List.of(1, 2, 3), run.payload());
-    EncryptedRun none = new EncryptedRun(0, List.of(), run.payload());
-    EncryptedRun tagOnly = new EncryptedRun(0, List.of(1), ByteBuffer.allocate(16));
+    EncryptedRun fewer = new EncryptedRun(0, List.of(1, 2, 3), List.of(), run.payload());
+    EncryptedRun none = new EncryptedRun(0, List.of(), List.of(), run.payload());
+    EncryptedRun tagOnly = new EncryptedRun(0, List.of(1), List.of(), ByteBuffer.allocate(16));
     assertRejected(ErrorCode.INVALID_ARGUMENT, () -> validator.accept(fewer));
     assertRejected(ErrorCode.INVALID_ARGUMENT, () -> validator.accept(none));
     assertRejected(ErrorCode.INVALID_ARGUMENT, () -> validator.accept(tagOnly));

@@ -3,6 +3,7 @@ package io.skerry.storage.chunk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
@@ -61,7 +62,15 @@ class P5CapabilityTimeTest {
             false);
     Capability capability =
         new Capability(
-            ChunkId.of(77, 1, 5), 9, 1, ChunkOperation.READ, "alice", 4, expiresAtMillis);
+            ChunkId.of(77, 1, 5),
+            9,
+            1,
+            ChunkOperation.READ,
+            "alice",
+            4,
+            expiresAtMillis,
+            ByteString.EMPTY,
+            Capability.Terms.NONE);
     byte[] mac = Macs.sign(KEY, capability.canonicalBytes());
     return membership.checkCapability(
         new PresentedCapability(capability, 1, mac),

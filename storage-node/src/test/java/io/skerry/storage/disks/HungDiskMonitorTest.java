@@ -43,7 +43,10 @@ class HungDiskMonitorTest {
             "c1", "s1", List.of(), 0, 1, TIMEOUT, Optional.empty(), StoreResources.SMALL);
     for (String name : List.of("a", "b")) {
       disks.add(
-          new Disk(DataDirectory.open(dir.resolve(name), "c1", "s1", Clock.systemUTC()), spec));
+          new Disk(
+              DataDirectory.open(
+                  dir.resolve(name), "c1", "s1", Clock.systemUTC(), StoreResources.SMALL),
+              spec));
       disks.getLast().store().isolate(2);
     }
   }

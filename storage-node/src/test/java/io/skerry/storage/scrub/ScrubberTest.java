@@ -10,6 +10,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.storage.testing.TestChunk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -39,7 +40,9 @@ final class ScrubberTest {
 
   @BeforeEach
   void open() throws Exception {
-    data = DataDirectory.open(dir.resolve("data"), "c1", "s1", Clock.systemUTC());
+    data =
+        DataDirectory.open(
+            dir.resolve("data"), "c1", "s1", Clock.systemUTC(), StoreResources.SMALL);
   }
 
   @AfterEach

@@ -41,6 +41,7 @@ import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.heartbeat.DiskReport;
 import io.skerry.storage.heartbeat.StorageMembership;
 import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.TestCa;
 import io.skerry.storage.testing.TestChunk;
@@ -118,7 +119,16 @@ final class MembershipTest {
   private PresentedCapability capability(
       String node, ChunkId chunk, ChunkOperation operation, String principal) {
     return FakeMembershipService.sign(
-        new Capability(chunk, PG, 1, operation, principal, metadata.nodeId(node), expiresAtMillis));
+        new Capability(
+            chunk,
+            PG,
+            1,
+            operation,
+            principal,
+            metadata.nodeId(node),
+            expiresAtMillis,
+            ByteString.EMPTY,
+            Capability.Terms.NONE));
   }
 
   private PresentedCapability aliceCapability(
@@ -187,7 +197,8 @@ final class MembershipTest {
     Path dir = Files.createDirectories(directory.resolve("s1"));
     IncarnationStore incarnations =
         closeAfterTest(
-            DataDirectory.open(dir.resolve("data"), "skerry-test", "s1", Clock.systemUTC()));
+            DataDirectory.open(
+                dir.resolve("data"), "skerry-test", "s1", Clock.systemUTC(), StoreResources.SMALL));
     PeerChannels channels = closeAfterTest(new PeerChannels(tls, "leaders", 1));
     HeartbeatClient heartbeats =
         closeAfterTest(

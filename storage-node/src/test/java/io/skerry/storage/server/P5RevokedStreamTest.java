@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -159,7 +160,15 @@ final class P5RevokedStreamTest {
     long expiresAt = System.currentTimeMillis() + 120_000;
     return FakeMembershipService.sign(
         new Capability(
-            chunk, 1, 1, ChunkOperation.READ, principal, metadata.nodeId("s1"), expiresAt));
+            chunk,
+            1,
+            1,
+            ChunkOperation.READ,
+            principal,
+            metadata.nodeId("s1"),
+            expiresAt,
+            ByteString.EMPTY,
+            Capability.Terms.NONE));
   }
 
   private static PresentedCapability capability(
@@ -168,7 +177,16 @@ final class P5RevokedStreamTest {
         ChunkId.of(FakeMembershipService.INCARNATION, FakeMembershipService.GROUP, number);
     long expiresAt = System.currentTimeMillis() + 120_000;
     return FakeMembershipService.sign(
-        new Capability(chunk, 1, 1, operation, "user/alice", metadata.nodeId("s1"), expiresAt));
+        new Capability(
+            chunk,
+            1,
+            1,
+            operation,
+            "user/alice",
+            metadata.nodeId("s1"),
+            expiresAt,
+            ByteString.EMPTY,
+            Capability.Terms.NONE));
   }
 
   private static void assertRevoked(Executable step) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
@@ -14,6 +15,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.TestCa;
 import io.skerry.storage.testing.TestChunk;
@@ -106,7 +108,12 @@ final class P7CorruptStoreTest {
 
   private void withStore(Consumer<ChunkStore> action) throws Exception {
     try (DataDirectory data =
-        DataDirectory.open(directory.resolve("data"), "skerry-test", "s1", Clock.systemUTC())) {
+        DataDirectory.open(
+            directory.resolve("data"),
+            "skerry-test",
+            "s1",
+            Clock.systemUTC(),
+            StoreResources.SMALL)) {
       action.accept(data.store());
     }
   }
@@ -157,7 +164,9 @@ final class P7CorruptStoreTest {
             operation,
             "user/alice",
             metadata.nodeId("s1"),
-            expiresAt));
+            expiresAt,
+            ByteString.EMPTY,
+            Capability.Terms.NONE));
   }
 
   private static HttpResponse<String> health(StorageServer server) throws Exception {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.types.ChunkId;
@@ -122,7 +123,16 @@ final class RandomStreamsTest {
   private static PresentedCapability capability(int node, ChunkId chunk, ChunkOperation operation) {
     long expiresAt = System.currentTimeMillis() + 60_000;
     return FakeMembershipService.sign(
-        new Capability(chunk, 4, 2, operation, "user/alice", node, expiresAt));
+        new Capability(
+            chunk,
+            4,
+            2,
+            operation,
+            "user/alice",
+            node,
+            expiresAt,
+            ByteString.EMPTY,
+            Capability.Terms.NONE));
   }
 
   private static long openSegments(Path directory) throws IOException {

@@ -84,7 +84,16 @@ final class RelayTest {
   private PresentedCapability capability(String node, ChunkId chunk, ChunkOperation operation) {
     long expiresAt = System.currentTimeMillis() + 60_000;
     return FakeMembershipService.sign(
-        new Capability(chunk, PG, 2, operation, "user/alice", metadata.nodeId(node), expiresAt));
+        new Capability(
+            chunk,
+            PG,
+            2,
+            operation,
+            "user/alice",
+            metadata.nodeId(node),
+            expiresAt,
+            ByteString.EMPTY,
+            Capability.Terms.NONE));
   }
 
   private RelayTarget target(TestNodeDirectory node, PresentedCapability capability) {

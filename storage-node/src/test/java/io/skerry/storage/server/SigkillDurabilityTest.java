@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
@@ -219,6 +220,8 @@ final class SigkillDurabilityTest {
             operation,
             "user/alice",
             metadata.nodeId("s1"),
-            System.currentTimeMillis() + 120_000));
+            System.currentTimeMillis() + 120_000,
+            ByteString.EMPTY,
+            Capability.Terms.NONE));
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -106,7 +107,9 @@ final class StorageServerTest {
         operation,
         "user/alice",
         metadata.nodeId("s1"),
-        System.currentTimeMillis() + 60_000);
+        System.currentTimeMillis() + 60_000,
+        ByteString.EMPTY,
+        Capability.Terms.NONE);
   }
 
   private PresentedCapability write(ChunkId chunk) {
@@ -206,7 +209,15 @@ final class StorageServerTest {
     long expiry = System.currentTimeMillis() + 60_000;
     var bobs =
         new Capability(
-            rejected, PG, EPOCH, ChunkOperation.WRITE, "user/bob", metadata.nodeId("s1"), expiry);
+            rejected,
+            PG,
+            EPOCH,
+            ChunkOperation.WRITE,
+            "user/bob",
+            metadata.nodeId("s1"),
+            expiry,
+            ByteString.EMPTY,
+            Capability.Terms.NONE);
 
     List<PutResult> results =
         alice.put(
@@ -285,13 +296,38 @@ final class StorageServerTest {
             write(id),
             withCorruptMac(FakeMembershipService.sign(good)),
             FakeMembershipService.sign(
-                new Capability(id, PG, EPOCH, good.operation(), "user/alice", node, expired)),
+                new Capability(
+                    id,
+                    PG,
+                    EPOCH,
+                    good.operation(),
+                    "user/alice",
+                    node,
+                    expired,
+                    ByteString.EMPTY,
+                    Capability.Terms.NONE)),
             FakeMembershipService.sign(
                 new Capability(
-                    id, PG, EPOCH, good.operation(), "user/bob", node, good.expiresAtMillis())),
+                    id,
+                    PG,
+                    EPOCH,
+                    good.operation(),
+                    "user/bob",
+                    node,
+                    good.expiresAtMillis(),
+                    ByteString.EMPTY,
+                    Capability.Terms.NONE)),
             FakeMembershipService.sign(
                 new Capability(
-                    id, PG, EPOCH, good.operation(), "user/alice", 99, good.expiresAtMillis())),
+                    id,
+                    PG,
+                    EPOCH,
+                    good.operation(),
+                    "user/alice",
+                    99,
+                    good.expiresAtMillis(),
+                    ByteString.EMPTY,
+                    Capability.Terms.NONE)),
             new PresentedCapability(good, 44, FakeMembershipService.sign(good).mac()));
     for (PresentedCapability capability : invalid) {
       assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> alice.read(capability, 0, 0));

@@ -35,7 +35,8 @@ final class ChunkTotalsTest {
   @TempDir private Path dir;
 
   private DataDirectory open() throws Exception {
-    return DataDirectory.open(dir.resolve("data"), "c1", "s1", Clock.systemUTC());
+    return DataDirectory.open(
+        dir.resolve("data"), "c1", "s1", Clock.systemUTC(), StoreResources.SMALL);
   }
 
   @Test

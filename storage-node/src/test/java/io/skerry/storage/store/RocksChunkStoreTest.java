@@ -48,7 +48,7 @@ final class RocksChunkStoreTest {
   }
 
   private DataDirectory open(Path directory) throws Exception {
-    return DataDirectory.open(directory, "c1", "s1", Clock.systemUTC());
+    return DataDirectory.open(directory, "c1", "s1", Clock.systemUTC(), StoreResources.SMALL);
   }
 
   @BeforeEach
@@ -284,7 +284,9 @@ final class RocksChunkStoreTest {
       StartRefusedException error =
           assertThrows(
               StartRefusedException.class,
-              () -> DataDirectory.open(directory, other[0], other[1], Clock.systemUTC()));
+              () ->
+                  DataDirectory.open(
+                      directory, other[0], other[1], Clock.systemUTC(), StoreResources.SMALL));
       assertTrue(String.valueOf(error.getMessage()).contains("belongs to node s1 of cluster c1"));
     }
   }

@@ -32,7 +32,8 @@ final class TestStore implements AutoCloseable {
   }
 
   private static DataDirectory open(Path directory) throws Exception {
-    DataDirectory data = DataDirectory.open(directory, "c1", "s1", Clock.systemUTC());
+    DataDirectory data =
+        DataDirectory.open(directory, "c1", "s1", Clock.systemUTC(), StoreResources.SMALL);
     data.store().segments().setSegmentBytes((long) CHUNKS_PER_SEGMENT * LENGTH);
     data.store().database().setMaxFilesPerFamily(2);
     return data;

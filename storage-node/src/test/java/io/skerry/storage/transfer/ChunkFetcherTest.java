@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.CiphertextDigest;
@@ -14,6 +15,7 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.TestCa;
 import io.skerry.storage.traffic.StalledStreamMonitor;
@@ -41,7 +43,8 @@ final class ChunkFetcherTest {
   void failsOverFromStalledSource() throws Exception {
     try (ServerSocket stalled = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        DataDirectory data = DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
+        DataDirectory data =
+            DataDirectory.open(dir, "c1", "s1", Clock.systemUTC(), StoreResources.SMALL);
         PeerChannels peers =
             new PeerChannels(new TestCa("c1").issue(Role.STORAGE, "s1"), "peers", 1)) {
       StalledStreamMonitor stalls =
@@ -90,6 +93,15 @@ final class ChunkFetcherTest {
         name,
         address,
         FakeMembershipService.sign(
-            new Capability(KEY.chunk(), KEY.pg(), 1, ChunkOperation.READ, "storage/s1", 2, 0)));
+            new Capability(
+                KEY.chunk(),
+                KEY.pg(),
+                1,
+                ChunkOperation.READ,
+                "storage/s1",
+                2,
+                0,
+                ByteString.EMPTY,
+                Capability.Terms.NONE)));
   }
 }

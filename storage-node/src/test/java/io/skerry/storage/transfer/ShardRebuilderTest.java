@@ -174,7 +174,17 @@ final class ShardRebuilderTest {
   /// Returns the task for a shard. The shard index is also used as its placement group ID.
   private ReplicationTask task(int index) {
     ChunkId id = ChunkId.of(77, 1, 1 + index);
-    Capability capability = new Capability(id, index, 1, ChunkOperation.READ, "storage/s1", 2, 0);
+    Capability capability =
+        new Capability(
+            id,
+            index,
+            1,
+            ChunkOperation.READ,
+            "storage/s1",
+            2,
+            0,
+            ByteString.EMPTY,
+            Capability.Terms.NONE);
     CRC32C crc = new CRC32C();
     shards.get(index).forEach(crc::update);
     String address = "127.0.0.1:" + source.getPort();

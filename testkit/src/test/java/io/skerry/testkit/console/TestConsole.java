@@ -3,6 +3,7 @@ package io.skerry.testkit.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.Outage;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.Console;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -61,7 +62,12 @@ public final class TestConsole implements AutoCloseable {
 
   TestConsole(ClientConfig config) throws IOException {
     Skerry skerry = Skerry.connect(config);
-    Console console = new Console(skerry, config, ListenAddress.loopback());
+    Console console =
+        new Console(
+            skerry,
+            config,
+            ListenAddress.loopback(),
+            report -> Outage.of(report, "skerry", /* dev= */ false));
     personal = Optional.of(new Personal(skerry, console));
     uri = console.uri();
     session = logIn(console.newLoginUrl()).ok().get("token").asString();

@@ -141,7 +141,10 @@ final class MetricsReferenceTest {
   }
 
   private static List<Metric> scrapeGateway(ClientConfig admin, Path directory) throws IOException {
-    var listener = new S3Listener(S3Server.Options.of(ListenAddress.loopback()), Optional.empty());
+    var listener =
+        new S3Listener(
+            new S3Server.Options(ListenAddress.loopback(), Optional.empty(), Optional.empty(), ""),
+            Optional.empty());
     try (var service =
         new S3Service(GatewayIdentity.obtain(admin, directory), listener, Optional.empty())) {
       var unsigned = service.endpoint().toURL().openConnection(Proxy.NO_PROXY);

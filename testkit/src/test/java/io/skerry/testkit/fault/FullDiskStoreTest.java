@@ -16,6 +16,7 @@ import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import java.nio.ByteBuffer;
@@ -159,12 +160,18 @@ class FullDiskStoreTest {
   private void reopenFull() throws Exception {
     data.orElseThrow().close();
     disk.free();
-    data = Optional.of(DataDirectory.open(disk.directory(), "c1", "s1", Clock.systemUTC()));
+    data =
+        Optional.of(
+            DataDirectory.open(
+                disk.directory(), "c1", "s1", Clock.systemUTC(), StoreResources.SMALL));
     checkFreeSpace();
     data.orElseThrow().close();
     disk.fillUpTo(0);
     assertEquals(0, disk.usableBytes());
-    data = Optional.of(DataDirectory.open(disk.directory(), "c1", "s1", Clock.systemUTC()));
+    data =
+        Optional.of(
+            DataDirectory.open(
+                disk.directory(), "c1", "s1", Clock.systemUTC(), StoreResources.SMALL));
     assertTrue(disk.usableBytes() > 0, "the ballast was not released");
   }
 
@@ -174,7 +181,10 @@ class FullDiskStoreTest {
 
   private void reopen() throws Exception {
     data.ifPresent(DataDirectory::close);
-    data = Optional.of(DataDirectory.open(disk.directory(), "c1", "s1", Clock.systemUTC()));
+    data =
+        Optional.of(
+            DataDirectory.open(
+                disk.directory(), "c1", "s1", Clock.systemUTC(), StoreResources.SMALL));
     assertEquals(supportsDirectIo(), data.orElseThrow().tryDirectWrites());
   }
 

@@ -29,6 +29,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -243,7 +244,7 @@ class MirrorPairingTest {
 
   private static MirrorPairing.Request request(String namespace, String token, Mode mode) {
     return new MirrorPairing.Request(
-        namespace, token, Optional.empty(), mode, Optional.empty(), false);
+        namespace, token, Optional.empty(), mode, Optional.empty(), false, Set.of(), false, false);
   }
 
   private static List<MirrorLink> links() throws IOException {

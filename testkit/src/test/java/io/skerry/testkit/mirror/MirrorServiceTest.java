@@ -386,7 +386,15 @@ class MirrorServiceTest extends TwoNamespaces {
                 admin,
                 root,
                 new MirrorPairing.Request(
-                    first.namespace(), token, Optional.empty(), mode, Optional.of(settings), false))
+                    first.namespace(),
+                    token,
+                    Optional.empty(),
+                    mode,
+                    Optional.of(settings),
+                    false,
+                    Set.of(),
+                    false,
+                    false))
             .link()
             .id();
   }

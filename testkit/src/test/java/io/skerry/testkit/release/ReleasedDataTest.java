@@ -235,7 +235,11 @@ final class ReleasedDataTest {
     var credentials =
         StaticCredentialsProvider.create(AwsBasicCredentials.create(key.get(0), key.get(1)));
     try (Skerry gateway = running.connectGateway(admin);
-        S3Server server = S3Server.start(gateway, S3Server.Options.of(ListenAddress.loopback()));
+        S3Server server =
+            S3Server.start(
+                gateway,
+                new S3Server.Options(
+                    ListenAddress.loopback(), Optional.empty(), Optional.empty(), ""));
         S3Client s3 = TestGateway.clientBuilder(server.endpoint(), credentials).build()) {
       await().atMost(RunningSample.TIMEOUT).until(server::isReady);
       assertArrayEquals(

@@ -62,7 +62,9 @@ public final class TestGateway implements AutoCloseable {
               Optional.of(certificate.get().obtain(List.of("localhost"), Instant.now())));
     }
     skerry = Skerry.connect(identity(cluster).withoutCaches());
-    server = S3Server.start(skerry, S3Server.Options.of(address));
+    server =
+        S3Server.start(
+            skerry, new S3Server.Options(address, Optional.empty(), Optional.empty(), ""));
     await()
         .pollInterval(Duration.ofMillis(10))
         .atMost(Duration.ofMinutes(1))

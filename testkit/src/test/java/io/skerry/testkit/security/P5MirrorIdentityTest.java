@@ -117,7 +117,15 @@ class P5MirrorIdentityTest {
             admin,
             root,
             new MirrorPairing.Request(
-                "confined-peer", token, Optional.empty(), Mode.TWO_WAY, Optional.empty(), false));
+                "confined-peer",
+                token,
+                Optional.empty(),
+                Mode.TWO_WAY,
+                Optional.empty(),
+                false,
+                Set.of(),
+                false,
+                false));
     config = link.directory().remote().config();
     mirror = Skerry.connect(config);
     mirror.cluster().mirrors().acquire(NAMESPACE, link.link().id());

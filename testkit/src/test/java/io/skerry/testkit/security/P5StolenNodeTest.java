@@ -288,7 +288,15 @@ class P5StolenNodeTest {
   private static CapabilityProof signed(byte[] key, int version, int node) {
     Capability capability =
         new Capability(
-            SOME_CHUNK, 1, 1, ChunkOperation.READ, "storage/s1", node, EXPIRES_AT_MILLIS);
+            SOME_CHUNK,
+            1,
+            1,
+            ChunkOperation.READ,
+            "storage/s1",
+            node,
+            EXPIRES_AT_MILLIS,
+            ByteString.EMPTY,
+            Capability.Terms.NONE);
     return proof(Macs.sign(key, capability.canonicalBytes()), version);
   }
 

@@ -14,6 +14,7 @@ import io.skerry.storage.chunk.IncomingChunkValidator;
 import io.skerry.storage.store.BitRot;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,7 +48,8 @@ public final class StoppedNode implements AutoCloseable {
   public static StoppedNode open(LocalCluster cluster, String name) throws Exception {
     Path dir = cluster.server(name).directory().resolve("data");
     String id = cluster.config("admin", "a").cluster();
-    return new StoppedNode(DataDirectory.open(dir, id, name, Clock.systemUTC()));
+    return new StoppedNode(
+        DataDirectory.open(dir, id, name, Clock.systemUTC(), StoreResources.SMALL));
   }
 
   private RocksChunkStore store() {

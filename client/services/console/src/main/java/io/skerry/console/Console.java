@@ -29,11 +29,6 @@ public final class Console implements AutoCloseable {
   private final Sessions sessions;
   private final WebServer server;
 
-  /// Starts a console whose recovery advice assumes that systemd runs the servers.
-  public Console(Skerry skerry, ClientConfig config, ListenAddress address) throws IOException {
-    this(skerry, config, address, report -> Outage.of(report, "skerry", /* dev= */ false));
-  }
-
   /// Starts a console without contacting the cluster.
   ///
   /// @param skerry the client for all calls; the caller closes it after the console

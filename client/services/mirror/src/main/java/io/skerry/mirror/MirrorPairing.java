@@ -83,17 +83,6 @@ public final class MirrorPairing {
       merge = Set.copyOf(merge);
     }
 
-    /// Creates a request that merges no accounts.
-    public Request(
-        String namespace,
-        String token,
-        Optional<String> name,
-        Mode mode,
-        Optional<Settings> settings,
-        boolean allowSiteBound) {
-      this(namespace, token, name, mode, settings, allowSiteBound, Set.of(), false, false);
-    }
-
     /// Omits the token.
     @Override
     public String toString() {

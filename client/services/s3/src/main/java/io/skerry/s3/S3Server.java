@@ -44,11 +44,10 @@ public final class S3Server implements AutoCloseable {
   ///   `BUCKET.localhost` always does
   /// @param certificate the PEM certificate that the cluster gives to clients; may be empty
   public record Options(
-      ListenAddress address, Optional<URI> publicUrl, Optional<String> domain, String certificate) {
-    public static Options of(ListenAddress address) {
-      return new Options(address, Optional.empty(), Optional.empty(), "");
-    }
-  }
+      ListenAddress address,
+      Optional<URI> publicUrl,
+      Optional<String> domain,
+      String certificate) {}
 
   private S3Server(Gateway gateway, Options options) throws IOException {
     keys = new KeyCache(gateway);

@@ -22,14 +22,6 @@ public record ImportAccounts(
     Map<Integer, List<AccountKey>> groups,
     MentionedIds mentioned)
     implements Command {
-  /// Creates a command for a cluster without files of its own.
-  public ImportAccounts(
-      long nowMillis,
-      Partner partner,
-      List<CarriedAccount> accounts,
-      Map<Integer, List<AccountKey>> groups) {
-    this(nowMillis, partner, accounts, groups, MentionedIds.NONE);
-  }
 
   /// The cluster that sent the accounts.
   ///

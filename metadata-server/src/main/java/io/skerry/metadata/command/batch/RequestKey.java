@@ -20,11 +20,6 @@ public record RequestKey(
     this(session, number, acknowledgedBelow, fencingToken, 0, 0);
   }
 
-  /// Creates a key without a fencing token.
-  public RequestKey(long session, long number, long acknowledgedBelow) {
-    this(session, number, acknowledgedBelow, 0);
-  }
-
   /// Returns the key of a file operation in a namespace.
   public RequestKey inNamespace(int id, long fence) {
     return new RequestKey(session, number, acknowledgedBelow, fencingToken, id, fence);

@@ -50,19 +50,6 @@ public record ReplaceExtents(
     extents = List.copyOf(extents);
   }
 
-  /// Creates the command for a replicated or inline chunk.
-  public ReplaceExtents(
-      long nowNanos,
-      Caller caller,
-      long session,
-      int namespace,
-      InodeId inode,
-      List<Extent> extents,
-      long fileKey,
-      NewChunk chunk) {
-    this(nowNanos, caller, session, namespace, inode, extents, fileKey, chunk, Optional.empty());
-  }
-
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.AUXILIARY_CHANGE, SpaceUse.USES, WritingSession.NONE);

@@ -51,11 +51,6 @@ public record CreateFile(
     public Content {
       chunks = List.copyOf(chunks);
     }
-
-    /// Creates the complete data of a file.
-    public Content(long session, long fileKey, List<NewChunk> chunks, OptionalLong mtimeNanos) {
-      this(session, fileKey, chunks, mtimeNanos, /* keepOpen= */ false);
-    }
   }
 
   @Override

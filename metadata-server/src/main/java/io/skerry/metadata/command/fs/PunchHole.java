@@ -33,9 +33,6 @@ public record PunchHole(
     long session,
     boolean extend)
     implements NamespaceCommand {
-  public PunchHole(long nowNanos, Caller caller, FileTarget target, long offset, long length) {
-    this(nowNanos, caller, target, offset, length, 0, /* extend= */ false);
-  }
 
   /// A hole can split an extent, which adds a row.
   @Override

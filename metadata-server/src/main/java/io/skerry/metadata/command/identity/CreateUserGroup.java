@@ -21,10 +21,6 @@ import io.skerry.metadata.state.RejectedException;
 /// @param gid 0 to assign the next free gid
 public record CreateUserGroup(Caller caller, String name, int gid, MentionedIds mentioned)
     implements ClientCommand {
-  /// Creates a command for a cluster without files.
-  public CreateUserGroup(Caller caller, String name, int gid) {
-    this(caller, name, gid, MentionedIds.NONE);
-  }
 
   @Override
   public CommandProperties properties() {

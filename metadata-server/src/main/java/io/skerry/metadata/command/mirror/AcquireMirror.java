@@ -16,9 +16,6 @@ import io.skerry.proto.types.MirrorConfig;
 ///
 /// @param service names the caller for standby services; empty unless it will run the link
 public record AcquireMirror(MirrorAccess access, String service) implements ClientCommand {
-  public AcquireMirror(MirrorAccess access) {
-    this(access, "");
-  }
 
   @Override
   public CommandProperties properties() {

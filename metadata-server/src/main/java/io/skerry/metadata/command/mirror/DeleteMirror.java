@@ -20,9 +20,6 @@ import java.util.Optional;
 ///
 /// @param pairing whether the caller is a mirror identity that may still undo its pairing
 public record DeleteMirror(MirrorAccess access, boolean pairing) implements ClientCommand {
-  public DeleteMirror(MirrorAccess access) {
-    this(access, false);
-  }
 
   @Override
   public CommandProperties properties() {

@@ -26,10 +26,6 @@ public record UpdateMirror(
   /// Leaves room for later failovers, whatever epoch a service stores.
   private static final long MAX_SERVICE_EPOCH = Integer.MAX_VALUE;
 
-  public UpdateMirror(MirrorAccess access, long revision, MirrorConfig config) {
-    this(access, revision, config, Optional.empty());
-  }
-
   @Override
   public CommandProperties properties() {
     return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);

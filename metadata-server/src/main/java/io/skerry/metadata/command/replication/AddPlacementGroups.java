@@ -28,11 +28,6 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas s
     memberships = memberships.stream().map(List::copyOf).toList();
   }
 
-  /// Creates a command without a site constraint.
-  public AddPlacementGroups(List<List<Integer>> memberships) {
-    this(memberships, SiteReplicas.ANYWHERE);
-  }
-
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (SiteRules.isUnused(state, sites)) {

@@ -19,11 +19,6 @@ public record OpenSession(Caller caller, long nowMillis, boolean delegations, St
     this(caller, nowMillis, delegations, "");
   }
 
-  /// Creates a command for a client without a metadata cache.
-  public OpenSession(Caller caller, long nowMillis) {
-    this(caller, nowMillis, false);
-  }
-
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     long id = state.next(Counter.Kind.SESSION, 0);

@@ -17,12 +17,6 @@ import java.util.Optional;
 public record DigestSnapshot(
     StateReader rows, ChunkTracker tracker, long index, ChunkId bound, Memberships memberships) {
 
-  /// Returns a snapshot, or empty if the group has not imported the cluster identity yet.
-  public static Optional<DigestSnapshot> of(
-      StateReader rows, ChunkTracker tracker, long index, int group) {
-    return of(rows, tracker, index, group, new Memberships(rows));
-  }
-
   /// @param memberships those of `rows`
   static Optional<DigestSnapshot> of(
       StateReader rows, ChunkTracker tracker, long index, int group, Memberships memberships) {

@@ -44,41 +44,6 @@ public record InodeExtras(
     implements InodeExtrasBuilder.With {
   public static final InodeExtras NONE = of(0, 0, 0);
 
-  /// Creates the extras of an inode that has nothing to do with shares.
-  public InodeExtras(
-      long device,
-      long acl,
-      long defaultAcl,
-      long attributeBytes,
-      String name,
-      long trashWatermark,
-      long quota,
-      long layout,
-      boolean keyExposed,
-      Appends appends,
-      long holeBytes,
-      LastWrite lastWrite,
-      ObjectAttributes object,
-      Limits limits) {
-    this(
-        device,
-        acl,
-        defaultAcl,
-        attributeBytes,
-        name,
-        trashWatermark,
-        quota,
-        layout,
-        keyExposed,
-        appends,
-        holeBytes,
-        lastWrite,
-        object,
-        limits,
-        Sharing.NONE,
-        /* movedByOther= */ false);
-  }
-
   /// A directory's quota, where 0 means unlimited.
   public record Limits(long bytes, long inodes) {
     public static final Limits NONE = new Limits(0, 0);

@@ -67,13 +67,6 @@ public record Share(
     }
   }
 
-  /// Returns this share without its role.
-  ///
-  /// @param millis see [#endedMillis]
-  public Share removed(long millis) {
-    return new Share(directory, grantee, NamespaceRole.NONE, grantor, authority, millis);
-  }
-
   public boolean hasEnded() {
     return endedMillis != 0;
   }

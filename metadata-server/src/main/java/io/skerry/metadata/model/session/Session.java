@@ -42,11 +42,6 @@ public record Session(
     this(id, principal, acknowledgedBelow, openedAtMillis, delegations, 0, List.of(), 0, "");
   }
 
-  /// Creates a session without locks or delegations.
-  public Session(long id, String principal, long acknowledgedBelow, long openedAtMillis) {
-    this(id, principal, acknowledgedBelow, openedAtMillis, false);
-  }
-
   /// Returns the principal without the token scope.
   public String owner() {
     return principal.split(" ", 2)[0];

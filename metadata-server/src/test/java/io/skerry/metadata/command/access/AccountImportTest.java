@@ -148,7 +148,8 @@ final class AccountImportTest {
       for (CarriedAccount account :
           accounts.stream().sorted(CarriedAccount.IMPORT_ORDER).toList()) {
         notices.addAll(
-            ok(new ImportAccounts(tick(), partner, List.of(account), groups)).stepErrors());
+            ok(new ImportAccounts(tick(), partner, List.of(account), groups, MentionedIds.NONE))
+                .stepErrors());
       }
       return notices;
     }
@@ -275,8 +276,8 @@ final class AccountImportTest {
 
   @Test
   void accountsAreNarrowedAtHomeButNeverWidened() {
-    first.ok(new CreateUserGroup(ADMIN, "staff", 0));
-    first.ok(new CreateUserGroup(ADMIN, "board", 0));
+    first.ok(new CreateUserGroup(ADMIN, "staff", 0, MentionedIds.NONE));
+    first.ok(new CreateUserGroup(ADMIN, "board", 0, MentionedIds.NONE));
     first.create("alice", "staff");
     first.create("bob", "board");
     first.ok(new SetImpersonation(ADMIN, "bob", List.of(new IdRange(10, 20))));
@@ -284,7 +285,7 @@ final class AccountImportTest {
     assertEquals(List.of("staff"), second.groupsOf("alice"));
     assertEquals(List.of(new IdRange(10, 20)), second.user("bob").impersonatedUids());
 
-    second.ok(new CreateUserGroup(ADMIN, "relief", 0));
+    second.ok(new CreateUserGroup(ADMIN, "relief", 0, MentionedIds.NONE));
     second.create("carol", "board");
     second.ok(new SetUserGroups(ADMIN, "alice", List.of("board", "relief")));
     second.ok(new SetImpersonation(ADMIN, "alice", List.of(new IdRange(1, 9))));

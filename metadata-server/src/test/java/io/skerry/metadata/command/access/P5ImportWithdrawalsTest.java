@@ -17,6 +17,7 @@ import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.model.withdrawal.WithdrawalMark;
 import io.skerry.metadata.model.withdrawal.WithdrawalPosition;
 import io.skerry.metadata.model.withdrawal.WithdrawalSegment;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.withdrawal.WithdrawalLog;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.AccountKey;
@@ -42,7 +43,7 @@ class P5ImportWithdrawalsTest {
 
   /// The replica has its own bob, so the primary's is `bob.a` there.
   P5ImportWithdrawalsTest() {
-    primary.ok(new CreateUserGroup(ADMIN, "team", 0));
+    primary.ok(new CreateUserGroup(ADMIN, "team", 0, MentionedIds.NONE));
     primary.createUser("bob", "team");
     replica.createUser("bob");
     replica.ok(new GrantRole(ADMIN, "data", "everybody", NamespaceRole.NONE));
@@ -62,7 +63,8 @@ class P5ImportWithdrawalsTest {
             replica.tick(),
             new ImportAccounts.Partner("a", "a", _ -> false, true),
             export.accounts().stream().sorted(CarriedAccount.IMPORT_ORDER).toList(),
-            groups));
+            groups,
+            MentionedIds.NONE));
   }
 
   /// Sends the log in pages of two entries, and returns the notices.

@@ -33,7 +33,7 @@ class P5ScopedSessionTest {
   private Outcome mkdir(Caller caller, long session, long number) {
     MakeDirectory command =
         new MakeDirectory(fixture.tick(), caller, at("d" + session), Mode.of(0755));
-    RequestKey request = new RequestKey(session, number, number);
+    RequestKey request = new RequestKey(session, number, number, 0);
     return fixture.submit(new Submission(caller, Optional.of(request), command));
   }
 

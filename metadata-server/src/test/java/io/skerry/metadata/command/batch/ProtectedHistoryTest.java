@@ -64,7 +64,8 @@ final class ProtectedHistoryTest {
         fixture.commit(
             caller, session, fixture.stat(path), fixture.writtenChunk(session, chunk, 0, size, 3));
     Outcome outcome =
-        fixture.submit(new Submission(caller, Optional.of(new RequestKey(session, 1, 1)), commit));
+        fixture.submit(
+            new Submission(caller, Optional.of(new RequestKey(session, 1, 1, 0)), commit));
     if (outcome instanceof Outcome.Rejected(ErrorCode code, String message)) {
       assertEquals(ErrorCode.QUOTA_EXCEEDED, code, message);
       assertTrue(message.contains("seven days"), message);

@@ -56,7 +56,7 @@ final class SubmissionTest {
   private static final NamespaceCommand MKDIR = new MakeDirectory(1, ALICE, at("d"), Mode.of(0755));
 
   private static boolean isAllowed(Caller caller, Command command) {
-    return new Submission(caller, Optional.of(new RequestKey(1, 1, 1)), command)
+    return new Submission(caller, Optional.of(new RequestKey(1, 1, 1, 0)), command)
         .isAllowedWhenFull();
   }
 
@@ -127,7 +127,7 @@ final class SubmissionTest {
   @Test
   void fullDiskAllowsMirrorServiceOnlyToReleaseSnapshots() {
     MirrorAccess access = new MirrorAccess(MIRROR, 1, NAMESPACE, "link");
-    assertTrue(isAllowed(MIRROR, new DeleteMirror(access)));
+    assertTrue(isAllowed(MIRROR, new DeleteMirror(access, false)));
     assertTrue(
         isAllowed(MIRROR, new RetainMirrorSnapshots(1, access, Optional.empty(), List.of())));
     assertFalse(isAllowed(MIRROR, new LockSnapshot(1, MIRROR, NAMESPACE, new Name("s"), 2)));

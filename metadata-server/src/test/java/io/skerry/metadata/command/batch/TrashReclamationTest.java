@@ -53,7 +53,7 @@ final class TrashReclamationTest {
   private String request(Command command) {
     requests++;
     Submission submission =
-        new Submission(ALICE, Optional.of(new RequestKey(session, requests, requests)), command);
+        new Submission(ALICE, Optional.of(new RequestKey(session, requests, requests, 0)), command);
     Outcome outcome = fixture.submit(submission);
     for (int i = 0;
         i < 20 && outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.RETRY;

@@ -100,7 +100,9 @@ final class WriteDelegationTest {
   private Outcome submit(Caller caller, long sender, ClientCommand command) {
     return fixture.submit(
         new Submission(
-            caller, Optional.of(new RequestKey(sender, 1, 1).inNamespace(NAMESPACE, 0)), command));
+            caller,
+            Optional.of(new RequestKey(sender, 1, 1, 0).inNamespace(NAMESPACE, 0)),
+            command));
   }
 
   private Outcome fromOtherClient(ClientCommand command) {
@@ -216,7 +218,9 @@ final class WriteDelegationTest {
         fixture.writtenChunk(
             session, fixture.allocateChunks(ALICE, session, 1).getFirst(), 0, 9, 1);
     long key = fixture.allocateFileKeys(ALICE, session, 1).getFirst();
-    var content = new CreateFile.Content(session, key, List.of(chunk), OptionalLong.empty());
+    var content =
+        new CreateFile.Content(
+            session, key, List.of(chunk), OptionalLong.empty(), /* keepOpen= */ false);
     ClientCommand first = create(1, new CreateFile(1, ALICE, at("d/f"), Mode.of(0), content));
 
     Outcome outcome =
@@ -239,7 +243,9 @@ final class WriteDelegationTest {
     long key = fixture.allocateFileKeys(ALICE, session, 1).getFirst();
     fixture.runOk(new StartReencryption(1, ADMIN, NAMESPACE, 1));
     fixture.runOk(new AdvanceReencryption(NAMESPACE, List.of(), () -> KEY));
-    var content = new CreateFile.Content(session, key, List.of(), OptionalLong.empty());
+    var content =
+        new CreateFile.Content(
+            session, key, List.of(), OptionalLong.empty(), /* keepOpen= */ false);
 
     fixture.runOk(create(1, new CreateFile(1, ALICE, at("d/f"), Mode.of(0), content)));
 

@@ -111,7 +111,7 @@ class DeleteNamespaceTest {
         new AdvanceSiteRecoveryPoint(
             0, NAMESPACE, Optional.empty(), List.of(), Optional.of(new Name("s"))));
     assertEquals(rows, fixture.store().rows());
-    RequestKey request = new RequestKey(session, 1, 1).inNamespace(NAMESPACE, 0);
+    RequestKey request = new RequestKey(session, 1, 1, 0).inNamespace(NAMESPACE, 0);
     assertEquals(
         Outcome.rejected(ErrorCode.STALE, "the namespace was deleted"),
         fixture.submit(

@@ -34,6 +34,7 @@ import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.rules.account.ChosenIds;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
@@ -65,7 +66,7 @@ class RootDeletionsTest {
             List.of(new Secret(Secret.Kind.MAC, 1, new byte[40])),
             "admin",
             ""));
-    runOk(new CreateUserGroup(ADMIN, "staff", 0));
+    runOk(new CreateUserGroup(ADMIN, "staff", 0, MentionedIds.NONE));
     runOk(new CreateUser(ADMIN, "carol", 0, List.of()));
     runOk(new CreateUser(ADMIN, "dave", 0, List.of("staff")));
   }
@@ -114,7 +115,7 @@ class RootDeletionsTest {
     int next = ChosenIds.FIRST_AUTOMATIC_ID + 2;
     assertEquals(
         List.of((long) next, next + 1L), runOk(new CreateUser(ADMIN, "erin", next, List.of())));
-    runOk(new CreateUserGroup(ADMIN, "ahead", next + 2));
+    runOk(new CreateUserGroup(ADMIN, "ahead", next + 2, MentionedIds.NONE));
     runOk(new DeleteUser(NOW, ADMIN, "erin"));
     runOk(new DeleteUserGroup(ADMIN, "ahead", false));
 

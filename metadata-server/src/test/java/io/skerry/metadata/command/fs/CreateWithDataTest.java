@@ -49,7 +49,8 @@ class CreateWithDataTest {
         caller,
         at(path),
         Mode.of(0640),
-        new CreateFile.Content(callerSession, key, chunks, OptionalLong.of(MTIME)));
+        new CreateFile.Content(
+            callerSession, key, chunks, OptionalLong.of(MTIME), /* keepOpen= */ false));
   }
 
   private boolean keyExists() {

@@ -35,7 +35,7 @@ class HolesTest {
     assertEquals(1_000, holes());
     write(950, 100);
     assertEquals(950, holes());
-    fixture.runOk(new PunchHole(fixture.tick(), ALICE, at(PATH), 900, 60));
+    fixture.runOk(new PunchHole(fixture.tick(), ALICE, at(PATH), 900, 60, 0, /* extend= */ false));
     assertEquals(960, holes());
     fixture.runOk(new Truncate(fixture.tick(), ALICE, at(PATH), 500));
     assertEquals(500, holes());

@@ -200,7 +200,8 @@ class P5LinuxComparisonTest {
         case "stat" -> new Lookup(caller, f).execute(fixture.store());
         case "below" -> new Lookup(caller, at(c.directory() + "/d/f/x")).execute(fixture.store());
         case "list" ->
-            new ListDirectory(caller, at(c.directory() + "/d"), Optional.empty(), 10)
+            new ListDirectory(
+                    caller, at(c.directory() + "/d"), Optional.empty(), 10, /* namesOnly= */ false)
                 .execute(fixture.store());
         default -> {
           Outcome outcome = fixture.run(command(c, caller, f));

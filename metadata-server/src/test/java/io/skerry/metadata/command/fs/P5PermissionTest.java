@@ -17,6 +17,7 @@ import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.OpenForRead;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
@@ -82,7 +83,9 @@ public class P5PermissionTest {
         () -> new OpenForRead(BOB, byId, 0, 10, 0).execute(fixture.store()));
     assertRejected(
         ErrorCode.PERMISSION_DENIED,
-        () -> new ListDirectory(BOB, at("private"), Optional.empty(), 10).execute(fixture.store()));
+        () ->
+            new ListDirectory(BOB, at("private"), Optional.empty(), 10, /* namesOnly= */ false)
+                .execute(fixture.store()));
     long session = fixture.openSession(BOB);
     fixture.assertRejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, session, file));
   }
@@ -183,6 +186,7 @@ public class P5PermissionTest {
   @Test
   void onlyAdministratorsChangeTheCluster() {
     fixture.assertRejected(ErrorCode.NOT_PERMITTED, new CreateUser(ALICE, "carol", 0, List.of()));
-    fixture.assertRejected(ErrorCode.NOT_PERMITTED, new CreateUserGroup(ALICE, "staff", 0));
+    fixture.assertRejected(
+        ErrorCode.NOT_PERMITTED, new CreateUserGroup(ALICE, "staff", 0, MentionedIds.NONE));
   }
 }

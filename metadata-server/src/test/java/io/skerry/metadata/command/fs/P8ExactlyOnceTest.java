@@ -42,12 +42,12 @@ class P8ExactlyOnceTest {
   private final long session = fixture.openSession(ALICE);
 
   private Outcome requestIn(int namespace, Command command) {
-    RequestKey key = new RequestKey(session, 1, 1).inNamespace(namespace, 0);
+    RequestKey key = new RequestKey(session, 1, 1, 0).inNamespace(namespace, 0);
     return fixture.submit(new Submission(ALICE, Optional.of(key), command));
   }
 
   private Submission request(Caller caller, long number, long acknowledgedBelow, Command command) {
-    RequestKey key = new RequestKey(session, number, acknowledgedBelow);
+    RequestKey key = new RequestKey(session, number, acknowledgedBelow, 0);
     return new Submission(caller, Optional.of(key), command);
   }
 
@@ -251,7 +251,7 @@ class P8ExactlyOnceTest {
             2,
             1,
             MetadataFixture.fileChange(state -> {
-              state.put(new Session(99, "user/nobody", 0, 0));
+              state.put(new Session(99, "user/nobody", 0, 0, false));
               throw new IllegalStateException("injected failure");
             }));
 

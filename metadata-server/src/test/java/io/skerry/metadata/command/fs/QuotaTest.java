@@ -130,7 +130,7 @@ class QuotaTest {
   @Test
   void retryReturnsStoredQuotaRejection() {
     setQuota(0, 1);
-    RequestKey key = new RequestKey(session, 1, 1);
+    RequestKey key = new RequestKey(session, 1, 1, 0);
     Submission submission =
         new Submission(
             ALICE,

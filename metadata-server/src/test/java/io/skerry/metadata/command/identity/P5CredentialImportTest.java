@@ -212,7 +212,7 @@ class P5CredentialImportTest {
 
   @Test
   void importedPersonSignsInWithoutAdministrationAndKeepsGroups() {
-    run(new CreateUserGroup(ADMIN, "team", 0));
+    run(new CreateUserGroup(ADMIN, "team", 0, MentionedIds.NONE));
     run(new SetUserGroups(ADMIN, "alice", List.of("team")));
     apply(from("a", "data"), standing(Standing.NOT_ADMITTED));
     configureProvider();

@@ -32,6 +32,7 @@ import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.account.ChosenIds;
+import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
@@ -128,7 +129,7 @@ class RootCommandsTest {
     int first = ChosenIds.FIRST_AUTOMATIC_ID;
     assertEquals(
         List.of((long) first, (long) first), runOk(new CreateUser(ADMIN, "alice", 0, List.of())));
-    runOk(new CreateUserGroup(ADMIN, "staff", first + 1));
+    runOk(new CreateUserGroup(ADMIN, "staff", first + 1, MentionedIds.NONE));
     assertEquals(
         List.of(first + 1L, first + 2L), runOk(new CreateUser(ADMIN, "bob", 0, List.of("staff"))));
     assertEquals(List.of(first + 1), root.get(User.key("bob")).orElseThrow().groups());
@@ -186,8 +187,8 @@ class RootCommandsTest {
 
   @Test
   void settingGroupsRequiresAdministratorAndPreservesOtherFields() {
-    runOk(new CreateUserGroup(ADMIN, "staff", 3000));
-    runOk(new CreateUserGroup(ADMIN, "video", 3001));
+    runOk(new CreateUserGroup(ADMIN, "staff", 3000, MentionedIds.NONE));
+    runOk(new CreateUserGroup(ADMIN, "video", 3001, MentionedIds.NONE));
     runOk(new CreateUser(ADMIN, "carol", 2000, List.of("staff")));
     runOk(new RevokeUser(70_000, ADMIN, "carol"));
     List<IdRange> ranges = List.of(new IdRange(1000, 1999));
@@ -389,10 +390,13 @@ class RootCommandsTest {
 
     assertEquals(
         List.of(1L, 2L),
-        runOk(new AddPlacementGroups(List.of(List.of(1, 2, 3), List.of(3, 1, 2)))));
+        runOk(
+            new AddPlacementGroups(
+                List.of(List.of(1, 2, 3), List.of(3, 1, 2)), SiteReplicas.ANYWHERE)));
     assertEquals(2, root.all(PlacementGroup.class).size());
     for (List<Integer> bad : List.of(List.of(1, 1, 2), List.of(1, 2, 4), List.<Integer>of())) {
-      assertRejected(ErrorCode.INVALID_ARGUMENT, new AddPlacementGroups(List.of(bad)));
+      assertRejected(
+          ErrorCode.INVALID_ARGUMENT, new AddPlacementGroups(List.of(bad), SiteReplicas.ANYWHERE));
     }
   }
 

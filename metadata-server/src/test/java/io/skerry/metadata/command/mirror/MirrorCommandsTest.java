@@ -97,7 +97,7 @@ class MirrorCommandsTest {
 
   private void start(MirrorAccess access, Role role) {
     fixture.runOk(create(access, role, false));
-    fixture.runOk(new AcquireMirror(access));
+    fixture.runOk(new AcquireMirror(access, ""));
   }
 
   private Mirror link(MirrorAccess access) {
@@ -112,13 +112,15 @@ class MirrorCommandsTest {
     return new UpdateMirror(
         access,
         link.revision(),
-        config(role, epoch, link.config().principal(), link.config().request()));
+        config(role, epoch, link.config().principal(), link.config().request()),
+        Optional.empty());
   }
 
   private Command ask(MirrorAccess access, Request.Kind kind, String id) {
     Mirror link = link(access);
     var request = new Request(id, kind, Request.State.PENDING, "");
-    return new UpdateMirror(access, link.revision(), link.config().withRequest(request));
+    return new UpdateMirror(
+        access, link.revision(), link.config().withRequest(request), Optional.empty());
   }
 
   private void requestFailback(MirrorAccess access, String id) {
@@ -136,7 +138,7 @@ class MirrorCommandsTest {
 
   /// Uses a new session each time, as after an expiry.
   private Submission request(MirrorAccess access, Command command) {
-    RequestKey key = new RequestKey(fixture.openSession(access.caller()), 1, 1);
+    RequestKey key = new RequestKey(fixture.openSession(access.caller()), 1, 1, 0);
     return new Submission(
         access.caller(), Optional.of(key.inNamespace(NAMESPACE, access.token())), command);
   }
@@ -192,7 +194,7 @@ class MirrorCommandsTest {
         ErrorCode.ALREADY_EXISTS,
         new CreateMirror(0, SECOND, "one", link(SERVICE).config(), false, false));
     start(SECOND, Role.PEER);
-    fixture.assertRejected(ErrorCode.NOT_FOUND, new AcquireMirror(service("a", 1, "two")));
+    fixture.assertRejected(ErrorCode.NOT_FOUND, new AcquireMirror(service("a", 1, "two"), ""));
     fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.REPLICA, 1));
   }
 
@@ -231,7 +233,7 @@ class MirrorCommandsTest {
     assertDone(write(SERVICE));
     assertFails(NOT_PERMITTED, write(SECOND));
     Stream.of(OPERATOR, USER).forEach(it -> assertFails(READ_ONLY, write(it)));
-    fixture.runOk(new DeleteMirror(OPERATOR));
+    fixture.runOk(new DeleteMirror(OPERATOR, false));
     assertDone(write(USER));
     assertFails(FENCED, write(SERVICE));
     assertEquals(0, link(SECOND).slot());
@@ -244,7 +246,7 @@ class MirrorCommandsTest {
     Submission inFlight = write(SERVICE);
     assertDone(committed);
     MirrorAccess restarted = service("a", 9, "one");
-    fixture.runOk(new AcquireMirror(restarted));
+    fixture.runOk(new AcquireMirror(restarted, ""));
     assertDone(committed);
     assertFails(FENCED, inFlight);
     assertFails(READ_ONLY, write(new MirrorAccess(ALICE, 9, NAMESPACE, "one")));
@@ -261,16 +263,16 @@ class MirrorCommandsTest {
     fixture.runOk(assign(OPERATOR, Role.PROMOTING, 1));
     assertFails(FENCED, write(SERVICE));
     assertFails(READ_ONLY, write(USER));
-    fixture.assertRejected(FENCED, new AcquireMirror(SERVICE));
+    fixture.assertRejected(FENCED, new AcquireMirror(SERVICE, ""));
     assertDone(write(OPERATOR));
     fixture.runOk(assign(OPERATOR, Role.PRIMARY, 2));
     assertDone(write(USER));
 
-    fixture.runOk(new AcquireMirror(SERVICE));
+    fixture.runOk(new AcquireMirror(SERVICE, ""));
     assertFails(NOT_PERMITTED, write(SERVICE));
     fixture.assertRejected(NOT_PERMITTED, ask(SERVICE, Request.Kind.FAILBACK, "forged"));
     fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.REPLICA, 2));
-    fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE));
+    fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE, false));
     start(SECOND, Role.PRIMARY);
     fixture.assertRejected(NOT_PERMITTED, assign(SECOND, Role.REPLICA, 2));
 
@@ -292,7 +294,7 @@ class MirrorCommandsTest {
     assertFails(
         NOT_PERMITTED,
         request(SERVICE, new CreateSnapshot(0, SERVICE.caller(), NAMESPACE, new Name("s"))));
-    fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE));
+    fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE, false));
     fixture.assertRejected(NOT_PERMITTED, ask(SERVICE, Request.Kind.SWITCHOVER, "forged"));
     fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.FROZEN, 1));
     requestFailback(OPERATOR, "other");
@@ -313,7 +315,7 @@ class MirrorCommandsTest {
   void promotionAndSupersessionNeedACurrentStatement() {
     start(SERVICE, Role.REPLICA);
     MirrorConfig promoted = link(SERVICE).config().withRole(Role.PRIMARY, 2);
-    fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE));
+    fixture.assertRejected(NOT_PERMITTED, new DeleteMirror(SERVICE, false));
     fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.FROZEN, 1));
     fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.PRIMARY, 2));
     fixture.assertRejected(NOT_PERMITTED, justified(promoted, Role.PRIMARY, 2));
@@ -322,7 +324,8 @@ class MirrorCommandsTest {
 
     MirrorConfig frozen = promoted.withRole(Role.PRIMARY, 3).withFrozen(FreezeReason.SUPERSEDED);
     fixture.assertRejected(
-        NOT_PERMITTED, new UpdateMirror(SERVICE, link(SERVICE).revision(), frozen));
+        NOT_PERMITTED,
+        new UpdateMirror(SERVICE, link(SERVICE).revision(), frozen, Optional.empty()));
     fixture.assertRejected(NOT_PERMITTED, justified(frozen, Role.PRIMARY, 1));
     fixture.assertRejected(NOT_PERMITTED, justified(frozen, Role.REPLICA, 3));
     fixture.runOk(justified(frozen, Role.PRIMARY, 3));
@@ -350,7 +353,7 @@ class MirrorCommandsTest {
     }
     fixture.assertRejected(
         ErrorCode.QUOTA_EXCEEDED, new CreateMirrorSnapshot(0, SERVICE, snapshots()));
-    fixture.runOk(new DeleteMirror(OPERATOR));
+    fixture.runOk(new DeleteMirror(OPERATOR, false));
     assertEquals(List.of("own"), snapshots());
   }
 

@@ -83,7 +83,7 @@ class ReplicaRulesTest {
             MirrorConfig.Settings.DEFAULT,
             Optional.empty());
     fixture.runOk(new CreateMirror(0, SERVICE, "one", config, false, false));
-    fixture.runOk(new AcquireMirror(SERVICE));
+    fixture.runOk(new AcquireMirror(SERVICE, ""));
   }
 
   private Mirror link() {
@@ -104,7 +104,7 @@ class ReplicaRulesTest {
   }
 
   private void asService(Command command) {
-    RequestKey key = new RequestKey(fixture.openSession(MIRROR), 1, 1).inNamespace(NAMESPACE, 1);
+    RequestKey key = new RequestKey(fixture.openSession(MIRROR), 1, 1, 0).inNamespace(NAMESPACE, 1);
     Outcome outcome = fixture.submit(new Submission(MIRROR, Optional.of(key), command));
     assertInstanceOf(Outcome.Done.class, outcome, outcome::toString);
   }

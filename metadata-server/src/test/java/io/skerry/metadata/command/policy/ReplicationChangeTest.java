@@ -204,7 +204,7 @@ class ReplicationChangeTest {
     startWithOneReplica();
     set("demo", "replicas=3");
 
-    var _ = new AddPlacementGroups(List.of(List.of(2))).execute(state);
+    var _ = new AddPlacementGroups(List.of(List.of(2)), SiteReplicas.ANYWHERE).execute(state);
 
     assertEquals(List.of(DEFAULT, DEFAULT, DEFAULT), groups());
   }

@@ -299,7 +299,7 @@ class TrashTest {
     long entryId = trash.remove(ALICE, "f");
     Submission request =
         new Submission(
-            ALICE, Optional.of(new RequestKey(session, 1, 1)), trash.restore(ALICE, entryId));
+            ALICE, Optional.of(new RequestKey(session, 1, 1, 0)), trash.restore(ALICE, entryId));
 
     Outcome first = fixture.submit(request);
     fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("f"), /* skipTrash= */ true));

@@ -125,7 +125,7 @@ class SnapshotCommandsTest {
 
   @Test
   void retryDoesNotRecreateADeletedSnapshot() {
-    Optional<RequestKey> key = Optional.of(new RequestKey(fixture.openSession(ALICE), 1, 0));
+    Optional<RequestKey> key = Optional.of(new RequestKey(fixture.openSession(ALICE), 1, 0, 0));
     Outcome first = fixture.submit(new Submission(ALICE, key, create(ALICE, "a")));
     fixture.runOk(new DeleteSnapshot(ALICE, NAMESPACE, A));
     assertEquals(first, fixture.submit(new Submission(ALICE, key, create(ALICE, "a"))));

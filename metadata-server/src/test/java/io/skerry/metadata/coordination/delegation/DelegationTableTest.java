@@ -256,7 +256,8 @@ class DelegationTableTest {
     table.onLeaderStart(4, DelegationTable.LEASE);
     Attempt attempt = run(mkdir("d/x"));
     assertFalse(attempt.done);
-    assertTrue(run(new OpenSession(ADMIN, 0)).done, "changes to uncacheable rows do not wait");
+    assertTrue(
+        run(new OpenSession(ADMIN, 0, false)).done, "changes to uncacheable rows do not wait");
     advance(DelegationTable.LEASE.minusMillis(1));
     table.expire(attempt.wait.orElseThrow());
     assertFalse(attempt.resumed);
@@ -328,7 +329,11 @@ class DelegationTableTest {
     FileTarget target = at("d");
     try {
       assertEquals(
-          1, new ListDirectory(ADMIN, target, Optional.empty(), 10).execute(rows).entries().size());
+          1,
+          new ListDirectory(ADMIN, target, Optional.empty(), 10, /* namesOnly= */ false)
+              .execute(rows)
+              .entries()
+              .size());
     } catch (RejectedException e) {
       throw new AssertionError(e);
     }

@@ -83,7 +83,7 @@ class NodeVerifierTest {
             .toList();
     var _ = index.step(before, now, keys, 100_000);
     before = now;
-    return DigestSnapshot.of(now, index, 2, 1).orElseThrow();
+    return DigestSnapshot.of(now, index, 2, 1, new Memberships(now)).orElseThrow();
   }
 
   /// Responds with an empty digest, deleting a chunk between the request and the response.

@@ -161,7 +161,9 @@ class ReencryptionTest {
     start();
     round(_ -> true);
     assertEquals(1, usage().reservedKeys());
-    var content = new CreateFile.Content(session, key, List.of(), OptionalLong.empty());
+    var content =
+        new CreateFile.Content(
+            session, key, List.of(), OptionalLong.empty(), /* keepOpen= */ false);
     fixture.runOk(new CreateFile(fixture.tick(), ALICE, at("f"), Mode.of(0644), content));
     assertFalse(progress().isComplete());
     round(_ -> true);
@@ -238,7 +240,8 @@ class ReencryptionTest {
             file.id(),
             range.extents(),
             file.fileKey(),
-            chunk(range.start(), range.bytes())));
+            chunk(range.start(), range.bytes()),
+            Optional.empty()));
   }
 
   private Reencryption progress() {

@@ -165,7 +165,7 @@ final class P2ListingCacheTest {
   }
 
   private static ListDirectory listing(Caller caller) {
-    return new ListDirectory(caller, at("listed"), Optional.empty(), FILES);
+    return new ListDirectory(caller, at("listed"), Optional.empty(), FILES, /* namesOnly= */ false);
   }
 
   private void warmCache() throws RejectedException {

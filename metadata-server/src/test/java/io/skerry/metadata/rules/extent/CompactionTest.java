@@ -31,6 +31,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,7 +108,8 @@ final class CompactionTest {
         file.id(),
         extents,
         file.fileKey(),
-        fixture.writtenChunk(worker, chunk, offset, length, 3));
+        fixture.writtenChunk(worker, chunk, offset, length, 3),
+        Optional.empty());
   }
 
   @Test
@@ -225,7 +227,8 @@ final class CompactionTest {
             file.id(),
             extents(),
             file.fileKey(),
-            chunk));
+            chunk,
+            Optional.empty()));
   }
 
   private ReplaceExtents replacing(List<Extent> extents, int length, Extent template) {
@@ -238,7 +241,8 @@ final class CompactionTest {
         file.id(),
         extents,
         file.fileKey(),
-        command.chunk());
+        command.chunk(),
+        Optional.empty());
   }
 
   @Test

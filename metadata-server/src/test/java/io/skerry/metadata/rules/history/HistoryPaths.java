@@ -70,7 +70,9 @@ record HistoryPaths(MetadataFixture fixture) {
     ListDirectory.Page page;
     do {
       Optional<Name> after = names.reversed().stream().findFirst();
-      page = new ListDirectory(caller, at(path), after, 1).execute(fixture.store());
+      page =
+          new ListDirectory(caller, at(path), after, 1, /* namesOnly= */ false)
+              .execute(fixture.store());
       page.entries().forEach(entry -> names.add(entry.name()));
     } while (page.more());
     return names.stream().map(Name::value).toList();

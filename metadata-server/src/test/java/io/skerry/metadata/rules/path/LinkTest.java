@@ -276,14 +276,16 @@ class LinkTest {
     ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).get(0);
     fixture.runOk(
         fixture.commit(ALICE, session, file, fixture.writtenChunk(session, chunk, 0, 100, 2)));
-    fixture.runOk(new PunchHole(fixture.tick(), ALICE, at("f"), 20, 30));
+    fixture.runOk(new PunchHole(fixture.tick(), ALICE, at("f"), 20, 30, 0, /* extend= */ false));
 
     assertEquals(70, fixture.store().get(Chunk.key(chunk)).orElseThrow().liveBytes());
     assertEquals(100, fixture.stat("f").size());
-    fixture.runOk(new PunchHole(fixture.tick(), ALICE, at("f"), 0, Long.MAX_VALUE));
+    fixture.runOk(
+        new PunchHole(fixture.tick(), ALICE, at("f"), 0, Long.MAX_VALUE, 0, /* extend= */ false));
     assertFalse(fixture.store().get(Chunk.key(chunk)).isPresent());
     assertEquals(100, fixture.stat("f").size());
     fixture.assertRejected(
-        ErrorCode.INVALID_ARGUMENT, new PunchHole(fixture.tick(), ALICE, at("f"), 0, 0));
+        ErrorCode.INVALID_ARGUMENT,
+        new PunchHole(fixture.tick(), ALICE, at("f"), 0, 0, 0, /* extend= */ false));
   }
 }

@@ -166,7 +166,7 @@ final class P5DirectoryScopeTest {
   }
 
   private List<String> list(Caller caller, String path) throws RejectedException {
-    return new ListDirectory(caller, at(path), Optional.empty(), 100)
+    return new ListDirectory(caller, at(path), Optional.empty(), 100, /* namesOnly= */ false)
         .execute(fixture.store()).entries().stream().map(it -> it.name().value()).toList();
   }
 

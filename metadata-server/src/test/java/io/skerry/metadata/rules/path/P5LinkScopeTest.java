@@ -102,7 +102,7 @@ final class P5LinkScopeTest {
   }
 
   private List<String> list(Caller caller, FileTarget directory) throws RejectedException {
-    return new ListDirectory(caller, directory, Optional.empty(), 100)
+    return new ListDirectory(caller, directory, Optional.empty(), 100, /* namesOnly= */ false)
         .execute(fixture.store()).entries().stream().map(it -> it.name().value()).toList();
   }
 

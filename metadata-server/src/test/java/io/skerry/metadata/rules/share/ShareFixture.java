@@ -186,7 +186,7 @@ public final class ShareFixture {
   }
 
   public List<String> list(Caller user, String path) throws RejectedException {
-    return new ListDirectory(as(user), at(path), Optional.empty(), 100)
+    return new ListDirectory(as(user), at(path), Optional.empty(), 100, /* namesOnly= */ false)
         .execute(fixture.store()).entries().stream().map(it -> it.name().value()).toList();
   }
 }

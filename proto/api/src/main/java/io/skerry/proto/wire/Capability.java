@@ -51,27 +51,6 @@ public record Capability(
     }
   }
 
-  /// Creates a capability for a replica on the node.
-  public Capability(
-      ChunkId chunk,
-      int pg,
-      int epoch,
-      ChunkOperation operation,
-      String principal,
-      int node,
-      long expiresAtMillis) {
-    this(
-        chunk,
-        pg,
-        epoch,
-        operation,
-        principal,
-        node,
-        expiresAtMillis,
-        ByteString.EMPTY,
-        Terms.NONE);
-  }
-
   /// Returns the bytes to sign, big-endian: format tag 1, chunk ID, pg, epoch, operation, node,
   /// expiry, the three terms, length of the origin, origin, principal.
   public byte[] canonicalBytes() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.skerry.proto.wire.Capability;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -26,7 +27,16 @@ class ContractVectorsTest {
   @Test
   void capabilityBytesAreFixed() {
     Capability capability =
-        new Capability(CHUNK, 3, 4, ChunkOperation.WRITE, "user/alice", 5, 1_000_000);
+        new Capability(
+            CHUNK,
+            3,
+            4,
+            ChunkOperation.WRITE,
+            "user/alice",
+            5,
+            1_000_000,
+            ByteString.EMPTY,
+            Capability.Terms.NONE);
     assertEquals(
         "01"
             + hex(CHUNK.high())

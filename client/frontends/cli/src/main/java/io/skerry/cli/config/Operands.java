@@ -30,15 +30,6 @@ public final class Operands {
 
   private Operands() {}
 
-  /// Returns the results of [#glob], each passed through [#resolve].
-  public static List<RemotePath> expand(FileSystem files, RemotePath operand) throws IOException {
-    List<RemotePath> paths = new ArrayList<>();
-    for (RemotePath match : matches(files, List.of(operand))) {
-      paths.add(resolve(files, match));
-    }
-    return paths;
-  }
-
   /// Collects the results of [#glob], for a command that creates names which might match.
   public static List<RemotePath> matches(FileSystem files, List<RemotePath> operands)
       throws IOException {

@@ -1,7 +1,6 @@
 package io.skerry.cli.permission;
 
 import io.skerry.client.FileStatus;
-import java.util.Locale;
 
 /// Formats file types and permission bits as `ls` and `stat` do.
 public final class ModeText {
@@ -36,11 +35,6 @@ public final class ModeText {
       execute = (bits & 1) != 0 ? specialLetter : Character.toUpperCase(specialLetter);
     }
     return "" + ((bits & 4) != 0 ? 'r' : '-') + ((bits & 2) != 0 ? 'w' : '-') + execute;
-  }
-
-  /// Returns at least three octal digits, such as `644` or `1777`.
-  static String octal(int mode) {
-    return String.format(Locale.ROOT, "%03o", mode);
   }
 
   /// Returns the type name that `stat` prints.

@@ -39,11 +39,6 @@ public final class NodeTable {
   private long lastId = ROOT;
   private volatile int handovers;
 
-  /// @param root the mounted directory
-  public NodeTable(FileStatus root) {
-    this(root, Set.of());
-  }
-
   /// @param markerNames the names to record in [Node#markers]
   public NodeTable(FileStatus root, Set<String> markerNames) {
     this.markerNames = markerNames;

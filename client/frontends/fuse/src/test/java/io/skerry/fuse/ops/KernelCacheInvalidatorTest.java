@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// P2: an inode must not change while the kernel can still serve it from its cache.
@@ -24,7 +25,7 @@ final class KernelCacheInvalidatorTest {
   private static final int NODE_OFFSET = 16;
 
   private final FakeKernel kernel = new FakeKernel();
-  private final NodeTable nodes = new NodeTable(status(10, FileType.DIRECTORY));
+  private final NodeTable nodes = new NodeTable(status(10, FileType.DIRECTORY), Set.of());
   private final KernelCacheInvalidator invalidator =
       new KernelCacheInvalidator(
           nodes,

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,8 @@ final class KernelDentryLeasesTest {
   }
 
   KernelDentryLeasesTest() throws FuseException {
-    NodeTable nodes = new NodeTable(KernelCacheInvalidatorTest.status(10, FileType.DIRECTORY));
+    NodeTable nodes =
+        new NodeTable(KernelCacheInvalidatorTest.status(10, FileType.DIRECTORY), Set.of());
     dentry = new KernelDentryLeases.Dentry(1, "a", nodes.node(NodeTable.ROOT), List.of(3L, KEY));
   }
 

@@ -13,12 +13,14 @@ import io.skerry.fuse.protocol.FuseException;
 import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The mount root is /demo/top. It contains the files `a/f` and `g`.
 final class NodeTableTest {
-  private final NodeTable nodes = new NodeTable(status("/demo/top", 10, FileType.DIRECTORY));
+  private final NodeTable nodes =
+      new NodeTable(status("/demo/top", 10, FileType.DIRECTORY), Set.of());
   private final Node root;
   private final Node a;
   private final Node f;

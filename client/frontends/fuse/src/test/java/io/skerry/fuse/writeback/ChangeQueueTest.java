@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ final class ChangeQueueTest {
   private final Node node;
 
   ChangeQueueTest() throws FuseException {
-    node = new NodeTable(FakeDelegation.directory(1)).node(NodeTable.ROOT);
+    node = new NodeTable(FakeDelegation.directory(1), Set.of()).node(NodeTable.ROOT);
   }
 
   private QueuedChange add(int bytes) {

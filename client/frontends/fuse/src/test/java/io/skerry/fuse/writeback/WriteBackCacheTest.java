@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class WriteBackCacheTest implements QueuedHandle.Handover {
   private final FakeDelegation cluster = new FakeDelegation();
-  private final NodeTable nodes = new NodeTable(FakeDelegation.directory(1));
+  private final NodeTable nodes = new NodeTable(FakeDelegation.directory(1), Set.of());
   private final List<String> log = new CopyOnWriteArrayList<>();
   private final WriteBackCache cache = new WriteBackCache(nodes, Duration.ofMillis(10), log::add);
   private final WriteBackCache.User user = new WriteBackCache.User(7, cluster.files());

@@ -82,10 +82,6 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
 
   private record SessionKey(String namespace, long session) {}
 
-  public OpenFileLeaseRenewer(ContentCalls calls) {
-    this(calls, Optional.empty());
-  }
-
   /// @param shared empty to use a timer of its own
   public OpenFileLeaseRenewer(ContentCalls calls, Optional<SharedThreads> shared) {
     this.timer = shared.map(SharedThreads::timer);

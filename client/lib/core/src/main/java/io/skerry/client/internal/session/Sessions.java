@@ -62,10 +62,6 @@ public final class Sessions implements AutoCloseable {
   private boolean closed;
   private volatile long mirrorFence;
 
-  public Sessions(MetadataRouter router) {
-    this(router, /* delegations= */ false);
-  }
-
   /// @param delegations whether the client caches metadata
   public Sessions(MetadataRouter router, boolean delegations) {
     this(router, delegations, Optional.empty());

@@ -80,7 +80,7 @@ final class ResumeAfterSuspendTest {
 
   @Test
   void p8MutationIsNotSentInPossiblyExpiredSession() throws Exception {
-    try (Sessions sessions = new Sessions(router(Optional.empty()))) {
+    try (Sessions sessions = new Sessions(router(Optional.empty()), /* delegations= */ false)) {
       Session old = sessions.current("demo");
       old.recordRenewal(SuspendAwareClock.nanos() - TimeUnit.HOURS.toNanos(8), 0);
       sessionService.expire();

@@ -83,7 +83,7 @@ final class ThrottledCallTest {
   @Test
   void timeBehindThrottledRequestsDoesNotCount() throws Exception {
     MetadataRouter router = router(Duration.ofSeconds(30));
-    try (Sessions sessions = new Sessions(router)) {
+    try (Sessions sessions = new Sessions(router, /* delegations= */ false)) {
       Session session = sessions.current("demo");
       List<RequestId> earlier = Stream.generate(session::begin).limit(MAX_OUTSTANDING).toList();
       var mutation =
