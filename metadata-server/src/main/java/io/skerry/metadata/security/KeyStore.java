@@ -24,6 +24,10 @@ public final class KeyStore {
 
   private record Loaded(KeyStoreText text, List<MasterKey> keys) {}
 
+  public KeyStore(KeyStoreText text) {
+    this(Optional.empty(), text);
+  }
+
   private KeyStore(Optional<Path> file, KeyStoreText text) {
     this.file = file;
     this.loaded = load(text);

@@ -50,7 +50,7 @@ class BackupFileTest {
 
   static KeyStore newKeyStore() {
     byte[] key = KeyWrap.newKey(new SecureRandom());
-    return new KeyStore(Optional.empty(), new KeyStoreText(List.of(new KeyStoreText.Local(key))));
+    return new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(key))));
   }
 
   private Path write(String name) throws IOException {

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,10 +59,9 @@ class TransitKeyTest {
       KeyStoreText.Local local = new KeyStoreText.Local(new byte[32]);
       KeyStoreText text = new KeyStoreText(List.of(local, vault.entry()));
       assertEquals(text, KeyStoreText.parse(text.text()));
-      KeyStore store = new KeyStore(Optional.empty(), text);
+      KeyStore store = new KeyStore(text);
       byte[] secret = {1, 2, 3};
-      byte[] before =
-          new KeyStore(Optional.empty(), new KeyStoreText(List.of(local))).newest().wrap(secret);
+      byte[] before = new KeyStore(new KeyStoreText(List.of(local))).newest().wrap(secret);
 
       byte[] after = store.newest().wrap(store.unwrap(before));
 

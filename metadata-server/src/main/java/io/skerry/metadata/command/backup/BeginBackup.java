@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.backup;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -20,14 +16,9 @@ import io.skerry.proto.types.ErrorCode;
 ///
 /// @param untilMillis expiry time if the backup is never completed
 public record BeginBackup(long nowMillis, Caller caller, long untilMillis)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   /// Limited because every chunk deletion checks all backups.
   static final int MAX_BACKUPS = 100;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.backup;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.rules.cluster.BackupSites;
@@ -24,12 +20,7 @@ import java.util.Optional;
 ///
 /// @param untilMillis expiry time, or [Backup#NEVER]; it is postponed by the time the backup takes
 public record BeginStoreBackup(long nowMillis, Caller caller, int store, long untilMillis)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.backup;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.ClusterIdentity.OrphanPolicy;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -18,12 +14,7 @@ import io.skerry.metadata.state.RejectedException;
 
 /// Confirms a restore, which allows unreferenced chunks of earlier incarnations to be deleted.
 /// Backups that reference those chunks become unusable.
-public record FinalizeRestore(Caller caller) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record FinalizeRestore(Caller caller) implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

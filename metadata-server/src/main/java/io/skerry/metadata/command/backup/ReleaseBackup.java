@@ -3,10 +3,6 @@ package io.skerry.metadata.command.backup;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
@@ -19,15 +15,11 @@ import io.skerry.proto.types.ErrorCode;
 /// Stops retaining data for a backup, on request or at its expiry.
 ///
 /// @param confirmed whether to release even the last complete backup
-public record ReleaseBackup(Caller caller, long id, boolean confirmed) implements ClientCommand {
+public record ReleaseBackup(Caller caller, long id, boolean confirmed)
+    implements ClientCommand.FreeingAdministration {
   /// Creates a command without a confirmation.
   public ReleaseBackup(Caller caller, long id) {
     this(caller, id, /* confirmed= */ false);
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
   }
 
   @Override

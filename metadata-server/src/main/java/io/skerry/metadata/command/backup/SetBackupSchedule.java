@@ -3,10 +3,6 @@ package io.skerry.metadata.command.backup;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.rules.cluster.BackupSites;
@@ -23,16 +19,11 @@ import java.time.Duration;
 ///
 /// @param store ID of an external store; 0 for backups that contain only metadata
 public record SetBackupSchedule(Caller caller, long intervalSeconds, int keep, int store)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   /// Leaves part of the limit for manual backups.
   private static final int MAX_KEEP = BeginBackup.MAX_BACKUPS - 10;
 
   private static final Duration MAX_INTERVAL = Duration.ofDays(31);
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,22 +1,13 @@
 package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ErrorCode;
 
 /// Takes the place of an invalid file change in a [CommandSequence]. Its rejection is stored with
 /// the outcome of the sequence, so that a retry gets the same result.
-public record RejectedStep(ErrorCode code, String message) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record RejectedStep(ErrorCode code, String message) implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) {
     return Outcome.rejected(code, message);

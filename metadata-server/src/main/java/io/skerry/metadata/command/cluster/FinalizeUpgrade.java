@@ -3,10 +3,6 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
@@ -30,16 +26,11 @@ import java.util.stream.Stream;
 ///
 /// @param supported the level that each server last reported, by principal; 0 if unknown
 public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   private static final int MAX_LISTED = 8;
 
   public FinalizeUpgrade {
     supported = Collections.unmodifiableMap(new TreeMap<>(supported));
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

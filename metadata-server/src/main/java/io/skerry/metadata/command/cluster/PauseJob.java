@@ -3,10 +3,6 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.JobPause;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -20,13 +16,8 @@ import java.time.Duration;
 ///
 /// @param pause the duration from now; zero resumes the job
 public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   private static final Duration MAX_PAUSE = Duration.ofDays(7);
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -23,14 +19,10 @@ import java.util.List;
 ///   it holds no chunk's last replica
 /// @param unneeded placement groups in which the node is surplus and all chunks are confirmed to be
 ///   stored elsewhere
-public record RemoveNode(int node, boolean lost, List<Integer> unneeded) implements ClientCommand {
+public record RemoveNode(int node, boolean lost, List<Integer> unneeded)
+    implements ClientCommand.Administration {
   public RemoveNode {
     unneeded = List.copyOf(unneeded);
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

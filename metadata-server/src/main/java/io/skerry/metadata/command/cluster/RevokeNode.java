@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.cluster;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -15,12 +11,7 @@ import io.skerry.metadata.state.RejectedException;
 
 /// Revokes all certificates and join tokens of a storage node or worker. The node keeps its data
 /// and can rejoin with a new token. Outcome: the node ID.
-public record RevokeNode(int node, long nowMillis) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+public record RevokeNode(int node, long nowMillis) implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Node existing = StorageNodes.requirePresent(state, node);

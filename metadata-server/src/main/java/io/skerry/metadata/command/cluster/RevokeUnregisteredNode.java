@@ -3,10 +3,6 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
@@ -24,7 +20,7 @@ import java.util.TreeSet;
 /// Revokes the join tokens of a server that has never registered. If one was redeemed, records the
 /// server as removed so that its certificate is rejected (ADR 0006). Outcome: 1 in that case,
 /// otherwise 0.
-public record RevokeUnregisteredNode(String name) implements ClientCommand {
+public record RevokeUnregisteredNode(String name) implements ClientCommand.FreeingAdministration {
   /// Returns the tokens that were issued for servers which have not registered.
   public static List<Token> unregisteredTokens(StateReader state, List<Token> tokens) {
     List<Token> servers = tokens.stream().filter(token -> token.role().isServer()).toList();
@@ -35,11 +31,6 @@ public record RevokeUnregisteredNode(String name) implements ClientCommand {
     state.scanAll(Node.all()).forEach(node -> registered.add(node.name()));
     state.scanAll(Peer.all()).forEach(peer -> registered.add(peer.name()));
     return servers.stream().filter(token -> !registered.contains(token.name())).toList();
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
   }
 
   @Override

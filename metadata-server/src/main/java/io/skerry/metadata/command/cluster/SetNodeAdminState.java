@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.SiteErasureCoding;
 import io.skerry.metadata.model.cluster.Node;
@@ -23,12 +19,8 @@ import java.util.List;
 
 /// Drains a storage node, or returns it to service and ends its maintenance window. Rejects a drain
 /// that could never finish. Outcome: the node ID.
-public record SetNodeAdminState(int node, Node.AdminState adminState) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record SetNodeAdminState(int node, Node.AdminState adminState)
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (adminState == Node.AdminState.REMOVED) {

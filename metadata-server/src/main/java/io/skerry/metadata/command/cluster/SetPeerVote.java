@@ -3,10 +3,6 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
@@ -19,12 +15,7 @@ import io.skerry.metadata.state.RejectedException;
 /// Sets whether a metadata server should be a voter or a learner; each metadata group's leader then
 /// applies the change. A demotion is rejected unless the remaining voters have a live majority.
 public record SetPeerVote(Caller caller, String name, boolean votes, VoterLiveness liveness)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -30,14 +26,9 @@ import java.util.TreeSet;
 ///
 /// @param duration the length of the window, starting now
 public record StartNodeMaintenance(int node, Duration duration, long nowMillis)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   private static final Duration MIN_DURATION = Duration.ofMinutes(1);
   private static final Duration MAX_DURATION = Duration.ofDays(7);
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

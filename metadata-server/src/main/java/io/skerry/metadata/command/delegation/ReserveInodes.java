@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.delegation;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.rules.permission.Caller;
@@ -21,16 +17,11 @@ import java.util.List;
 /// @param delegation with ID 0, a new delegation is granted to its session
 /// @param client identifies the holder's reads
 public record ReserveInodes(Caller caller, WriteDelegationId delegation, long client, int count)
-    implements ClientCommand {
+    implements ClientCommand.FileChange {
   public static final int MAX_COUNT = 65_536;
   static final int MAX_RANGES = 24;
   static final int MAX_PER_NAMESPACE = 256;
   static final int MAX_PER_PRINCIPAL = 128;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.erasure;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -15,12 +11,8 @@ import io.skerry.proto.types.ErrorCode;
 
 /// Starts rewriting the data that uses a previous erasure scheme. Outcome: an upper bound on the
 /// bytes to rewrite.
-public record StartTranscode(Caller caller, Transcode transcode) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record StartTranscode(Caller caller, Transcode transcode)
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

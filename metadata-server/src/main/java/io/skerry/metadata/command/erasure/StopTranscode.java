@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.erasure;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -13,12 +9,8 @@ import io.skerry.metadata.state.RejectedException;
 
 /// Cancels a transcode, leaving the remaining data in its old scheme. Outcome: the bytes left at
 /// the last count.
-public record StopTranscode(Caller caller, Transcode transcode) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record StopTranscode(Caller caller, Transcode transcode)
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

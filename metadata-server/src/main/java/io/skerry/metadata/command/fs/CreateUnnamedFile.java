@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
@@ -30,12 +26,7 @@ import java.util.OptionalLong;
 ///   permissions and quota
 public record CreateUnnamedFile(
     long nowNanos, Caller caller, FileTarget target, Mode mode, CreateFile.Empty data)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     int namespace = target.namespace();

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.extent.FileContent;
@@ -27,14 +23,9 @@ public record OverwriteFile(
     FileTarget target,
     CreateFile.Content content,
     ExactAttributes attributes)
-    implements ClientCommand {
+    implements ClientCommand.FileChange {
   /// Bounds the work of one entry in a batch.
   private static final int MAX_EXTENTS = 1_024;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

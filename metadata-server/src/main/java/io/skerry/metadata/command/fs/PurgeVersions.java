@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.PurgeRights;
@@ -17,12 +13,8 @@ import io.skerry.proto.types.ErrorCode;
 
 /// Permanently deletes a bounded part of the history of a path. Outcome: the number of versions and
 /// deleted directories removed, which is 0 once none remain.
-public record PurgeVersions(Caller caller, FileTarget target) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+public record PurgeVersions(Caller caller, FileTarget target)
+    implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     PathHistory path = PathHistory.resolve(state, caller, target).withPrimaryLink();

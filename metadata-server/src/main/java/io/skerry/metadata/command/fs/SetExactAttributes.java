@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -18,12 +14,7 @@ import io.skerry.metadata.state.RejectedException;
 /// Applies exact attributes to an existing file. Outcome: the inode ID.
 public record SetExactAttributes(
     long nowNanos, Caller caller, FileTarget target, ExactAttributes attributes)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Inode inode = new PathWalk(state, caller).resolve(target);

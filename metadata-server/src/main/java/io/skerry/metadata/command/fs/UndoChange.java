@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
@@ -41,12 +37,7 @@ public record UndoChange(
     Optional<FileTarget> from,
     long version,
     long trash)
-    implements ClientCommand {
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
+    implements ClientCommand.FileChange {
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.UserGroup;
@@ -29,13 +25,8 @@ import java.util.Optional;
 /// Sets the identity provider, creates the mapped user groups that are missing, and applies the
 /// mapping to all accounts.
 public record ConfigureProvider(Caller caller, IdentityProvider provider, MentionedIds mentioned)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   private static final int MAX_MAPPINGS = 1_000;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.CredentialTerms;
 import io.skerry.metadata.model.account.User;
@@ -24,7 +20,8 @@ import java.util.List;
 /// Stores a new access token, S3 key or share link and deletes the user's expired ones. Only
 /// administrators may create them for other users. Outcome: a token's MAC secret version, or a
 /// key's number.
-public record CreateCredential(Caller caller, Credential credential) implements ClientCommand {
+public record CreateCredential(Caller caller, Credential credential)
+    implements ClientCommand.Administration {
   /// Maximum number of valid tokens per user. A job that does not revoke its token leaves it valid
   /// for a week.
   static final int MAX_TOKENS = 4_000;
@@ -40,11 +37,6 @@ public record CreateCredential(Caller caller, Credential credential) implements 
 
   /// A CSI driver has a binding, with one small key, for each volume on each machine.
   static final int MAX_ATTACHMENTS = 10_000;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -26,15 +22,10 @@ import java.util.List;
 /// @param groups names of supplementary groups
 public record CreateUser(
     Caller caller, String name, int uid, List<String> groups, MentionedIds mentioned)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   /// Creates a command for a cluster without files.
   public CreateUser(Caller caller, String name, int uid, List<String> groups) {
     this(caller, name, uid, groups, MentionedIds.NONE);
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.rules.account.MentionedIds;
 import io.skerry.metadata.rules.cluster.AccountName;
@@ -20,12 +16,7 @@ import io.skerry.metadata.state.RejectedException;
 ///
 /// @param gid 0 to assign the next free gid
 public record CreateUserGroup(Caller caller, String name, int gid, MentionedIds mentioned)
-    implements ClientCommand {
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
+    implements ClientCommand.Administration {
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Activity;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
@@ -25,12 +21,8 @@ import java.util.List;
 
 /// Deletes a user with all credentials and grants, and the user's primary group unless it has other
 /// members. Files keep the uid.
-public record DeleteUser(long nowMillis, Caller caller, String name) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+public record DeleteUser(long nowMillis, Caller caller, String name)
+    implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -12,12 +8,8 @@ import io.skerry.proto.types.MirrorAccount;
 import java.util.List;
 
 /// Deletes the token of a mirror identity, and with it the authority to create or take over a link.
-public record EndMirrorPairing(MirrorAccount account) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+public record EndMirrorPairing(MirrorAccount account)
+    implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) {
     tokens(state, account).forEach(token -> state.delete(token.key()));

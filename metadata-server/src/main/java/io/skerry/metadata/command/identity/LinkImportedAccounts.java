@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
@@ -17,12 +13,8 @@ import java.util.List;
 
 /// Makes this cluster's identity provider responsible for the users that came from a mirror partner
 /// with the same provider. Each has one lease in which to sign in.
-public record LinkImportedAccounts(long nowMillis, Caller caller) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record LinkImportedAccounts(long nowMillis, Caller caller)
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

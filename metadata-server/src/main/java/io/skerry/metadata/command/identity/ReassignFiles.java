@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -26,7 +22,7 @@ import java.util.Optional;
 /// @param keys those of rows from [Reassignment#page]
 public record ReassignFiles(
     long nowNanos, Caller caller, int namespace, IdChange change, List<RowKey<?>> keys)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   private static final int SCANNED_ROWS = 2_000;
 
   /// Each changed row can add a history row, its index entry and a change feed event.
@@ -55,11 +51,6 @@ public record ReassignFiles(
       }
     }
     return new Step(keys, page.next());
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

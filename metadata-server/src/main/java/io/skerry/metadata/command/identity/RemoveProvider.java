@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.rules.permission.Caller;
@@ -18,12 +14,7 @@ import io.skerry.metadata.state.RejectedException;
 
 /// Removes the identity provider and its refresh tokens. Its accounts are suspended until the same
 /// issuer is configured again or they are linked or unlinked.
-public record RemoveProvider(Caller caller) implements ClientCommand {
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
+public record RemoveProvider(Caller caller) implements ClientCommand.FreeingAdministration {
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.permission.Caller;
@@ -16,12 +12,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
 /// Removes the record of a sync job. Only administrators may remove those of other users.
-public record RemoveSyncJob(Caller caller, String user, String id) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+public record RemoveSyncJob(Caller caller, String user, String id)
+    implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     AccountName.requireAccount(user);

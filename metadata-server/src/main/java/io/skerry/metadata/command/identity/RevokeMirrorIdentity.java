@@ -3,10 +3,6 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.model.rollback.PartnerToken;
@@ -25,12 +21,7 @@ import java.util.Optional;
 /// @param linkDeleted whether the reason is the deletion of its link
 public record RevokeMirrorIdentity(
     long nowMillis, Caller caller, MirrorAccount account, boolean linkDeleted)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (!caller.principal().equals(account.principal()) && !isPairing(state)) {

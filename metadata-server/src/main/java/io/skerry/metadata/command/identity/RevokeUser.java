@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
@@ -25,12 +21,8 @@ import java.util.List;
 /// files remain, and the user can rejoin with a new token. The user's sync job records are removed.
 /// An account from the identity provider is also blocked from signing in. Outcome: the revocation
 /// time in milliseconds.
-public record RevokeUser(long nowMillis, Caller caller, String name) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+public record RevokeUser(long nowMillis, Caller caller, String name)
+    implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

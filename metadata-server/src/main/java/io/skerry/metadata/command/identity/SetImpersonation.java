@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.IdRange;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.rules.permission.Caller;
@@ -22,16 +18,11 @@ import java.util.List;
 ///
 /// @param ranges replaces the previous ranges; empty disables impersonation
 public record SetImpersonation(Caller caller, String name, List<IdRange> ranges)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   static final int MAX_RANGES = 100;
 
   public SetImpersonation {
     ranges = List.copyOf(ranges);
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -5,10 +5,6 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.IdRange;
@@ -32,12 +28,8 @@ import java.util.Optional;
 /// [ReassignFiles] has changed all files and the command is repeated with `finish`, because ACL
 /// entries that exclude the user do not apply meanwhile. Idempotent. Outcome: the uid that files
 /// may still have, or 0.
-public record SetUid(Caller caller, String name, int uid, boolean finish) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record SetUid(Caller caller, String name, int uid, boolean finish)
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
 import io.skerry.metadata.model.account.User;
@@ -27,14 +23,9 @@ import java.util.Optional;
 /// @param groups user group names, which replace the previous ones except those that the identity
 ///   provider's mapping grants
 public record SetUserGroups(Caller caller, String name, List<String> groups)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   public SetUserGroups {
     groups = List.copyOf(groups);
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -31,12 +27,7 @@ import java.util.stream.Stream;
 /// @param from the name of a present or deleted user, or a decimal uid
 /// @param replicas the namespaces whose roles a mirror link maintains
 public record TransferGrants(Caller caller, String from, String to, Set<Integer> replicas)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.ImportedProviderAccount;
 import io.skerry.metadata.model.account.ProviderAccount;
@@ -22,12 +18,8 @@ import io.skerry.proto.types.Role;
 
 /// Turns an account from the provider into a local one, without what the mapping granted: its
 /// groups, and the credentials and join tokens that have the admin or operator role.
-public record UnlinkAccount(long nowMillis, Caller caller, String name) implements ClientCommand {
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
+public record UnlinkAccount(long nowMillis, Caller caller, String name)
+    implements ClientCommand.FreeingAdministration {
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.identity.CredentialRules;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.account.Credential;
@@ -23,12 +19,7 @@ import java.util.TreeSet;
 /// overlap. Does nothing if the rotation is already complete.
 ///
 /// @param certificate the [Secret.Kind#CA_CERTIFICATE] row with only the newest certificate
-public record RetireCa(Secret certificate, long nowMillis) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record RetireCa(Secret certificate, long nowMillis) implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) {
     if (state.get(certificate.key()).filter(row -> !row.equals(certificate)).isEmpty()) {

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.keys;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.keys.Secret;
@@ -23,12 +19,7 @@ import io.skerry.proto.types.ErrorCode;
 ///
 /// @param certificates the new [Secret.Kind#CA_CERTIFICATE] row
 public record RotateCa(Caller caller, WrappedKey key, Secret certificates, long retireAtMillis)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.WrappedKey;
@@ -29,14 +25,9 @@ public record RotateMacSecret(
     WrappedKey secret,
     long overlapMillis,
     String successionProof)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   /// As many as fit in the progress token that a storage node keeps.
   private static final int MAX_PROOFS = 12;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

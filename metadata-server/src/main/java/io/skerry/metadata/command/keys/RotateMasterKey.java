@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.Credential;
 import io.skerry.metadata.model.account.IdentityProvider;
 import io.skerry.metadata.model.keys.ActiveMasterKey;
@@ -31,18 +27,13 @@ import java.util.TreeMap;
 ///
 /// @param secrets every wrapped secret in the root group
 public record RotateMasterKey(Caller caller, ActiveMasterKey newKey, List<Rewrapped> secrets)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   /// One secret, wrapped by the old and by the new master key.
   @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
   public record Rewrapped(byte[] before, byte[] after) {}
 
   public RotateMasterKey {
     secrets = List.copyOf(secrets);
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

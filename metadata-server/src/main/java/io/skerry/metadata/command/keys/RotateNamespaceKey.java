@@ -3,10 +3,6 @@ package io.skerry.metadata.command.keys;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -23,14 +19,9 @@ import io.skerry.metadata.state.RejectedException;
 ///
 /// @param newKey the new key, wrapped by the master key
 public record RotateNamespaceKey(Caller caller, String name, WrappedKey newKey)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   /// Keeps rotations from outpacing the rewrapping of file keys.
   static final int MAX_RETIRED = 8;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.rules.permission.Caller;
@@ -14,12 +10,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
 /// Limits the overlap of the running MAC secret rotation, if there is one.
-public record ShortenMacOverlap(Caller caller, long overlapMillis) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record ShortenMacOverlap(Caller caller, long overlapMillis)
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.BackupPins;
 import io.skerry.metadata.model.keys.Reencryption;
@@ -20,12 +16,7 @@ import io.skerry.proto.types.ErrorCode;
 ///
 /// @param keyVersion the oldest namespace key version that may wrap a new file key
 public record StartReencryption(long nowMillis, Caller caller, int namespace, int keyVersion)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.mirror;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -15,12 +11,8 @@ import io.skerry.proto.types.MirrorConfig;
 /// Gives the fence of a link to the calling client. A new mirror identity replaces the link's.
 ///
 /// @param service names the caller for standby services; empty unless it will run the link
-public record AcquireMirror(MirrorAccess access, String service) implements ClientCommand {
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
+public record AcquireMirror(MirrorAccess access, String service)
+    implements ClientCommand.Administration {
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

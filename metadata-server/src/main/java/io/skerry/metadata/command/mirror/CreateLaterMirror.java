@@ -3,10 +3,6 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -25,12 +21,7 @@ import java.util.Optional;
 /// @param leaf whether the namespace must have no other link
 public record CreateLaterMirror(
     long nowMillis, MirrorAccess access, LaterNamespaces later, MirrorPartner partner, boolean leaf)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Namespace namespace = state.require(Namespace.key(access.namespace()), ErrorCode.STALE);

@@ -5,10 +5,6 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
@@ -36,13 +32,8 @@ public record CreateMirror(
     MirrorConfig config,
     boolean leaf,
     boolean allowLeavingSites)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   private static final int MAX_LINKS = 64;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.mirror;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.mirror.Mirror;
@@ -20,17 +16,12 @@ import java.util.List;
 /// Takes a snapshot for a link and releases its others, except for `retained` and the recovery
 /// point. Outcome: see [#result].
 public record CreateMirrorSnapshot(long nowNanos, MirrorAccess access, List<String> retained)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss.SSS").withZone(ZoneOffset.UTC);
 
   public CreateMirrorSnapshot {
     retained = List.copyOf(retained);
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

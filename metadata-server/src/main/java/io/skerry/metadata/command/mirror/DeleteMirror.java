@@ -3,10 +3,6 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.state.Outcome;
@@ -19,12 +15,8 @@ import java.util.Optional;
 /// Deletes one side of a link and its snapshots.
 ///
 /// @param pairing whether the caller is a mirror identity that may still undo its pairing
-public record DeleteMirror(MirrorAccess access, boolean pairing) implements ClientCommand {
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
+public record DeleteMirror(MirrorAccess access, boolean pairing)
+    implements ClientCommand.FreeingAdministration {
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.SiteName;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -16,12 +12,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.PartnerSite;
 
 /// Sets the name by which mirror partners know this cluster.
-public record NameSite(Caller caller, String name) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record NameSite(Caller caller, String name) implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

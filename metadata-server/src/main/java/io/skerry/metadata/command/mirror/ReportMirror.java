@@ -3,10 +3,6 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -18,12 +14,7 @@ import java.util.stream.LongStream;
 
 /// Replaces the status report of a link.
 public record ReportMirror(long nowMillis, MirrorAccess access, MirrorReport report)
-    implements ClientCommand {
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
+    implements ClientCommand.Administration {
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -4,10 +4,6 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -22,14 +18,9 @@ import java.util.Optional;
 /// @param partner the other side's configuration, if the caller presented it in a valid statement
 public record UpdateMirror(
     MirrorAccess access, long revision, MirrorConfig config, Optional<MirrorConfig> partner)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   /// Leaves room for later failovers, whatever epoch a service stores.
   private static final long MAX_SERVICE_EPOCH = Integer.MAX_VALUE;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorPartner;
 import io.skerry.metadata.state.Outcome;
@@ -29,7 +25,7 @@ public record UpdatePartner(
     Optional<MirrorPartner> verifiedWith,
     MirrorPartner partner,
     List<Handover> handovers)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   /// Keeps later handovers from overflowing, whatever a partner states.
   private static final long MAX_MILLIS = 1L << 53;
 
@@ -37,11 +33,6 @@ public record UpdatePartner(
 
   public UpdatePartner {
     handovers = List.copyOf(handovers);
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.object;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.object.MultipartUpload;
 import io.skerry.metadata.rules.object.MultipartUploads;
 import io.skerry.metadata.rules.object.ObjectPath;
@@ -17,12 +13,7 @@ import io.skerry.proto.types.NamespaceRole;
 
 /// Deletes a multipart upload that has not been completed.
 public record AbortUpload(long nowNanos, Caller caller, ObjectTarget target, long upload)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FreeingFileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ObjectPath path =

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.object;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
@@ -50,14 +46,9 @@ public record CompleteUpload(
     SortedMap<Integer, String> parts,
     ObjectAttributes content,
     WriteCondition condition)
-    implements ClientCommand {
+    implements ClientCommand.FileChange {
   /// With more changes of size from one part to the next, the sizes are not recorded.
   private static final int MAX_RUNS = 256;
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.object;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.object.MultipartUpload;
 import io.skerry.metadata.model.object.ObjectMetadata;
@@ -23,12 +19,7 @@ public record CreateUpload(
     ObjectTarget target,
     ObjectMetadata metadata,
     String checksumAlgorithm)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ObjectPath path = ObjectPath.resolve(state, caller, target);

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.object;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.ObjectAttributes.Versioning;
 import io.skerry.metadata.model.file.ObjectVersion;
@@ -35,12 +31,7 @@ public record DeleteObject(
     String versionId,
     String ifMatch,
     Optional<WrappedKey> wrappedKey)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FreeingFileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ObjectPath path = ObjectPath.find(state, caller, target).orElse(null);

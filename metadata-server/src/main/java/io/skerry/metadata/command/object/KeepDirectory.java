@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.object;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.ObjectAttributes.DirectoryKind;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -16,12 +12,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
 /// Makes an implicit directory an ordinary one, so that it outlasts its entries.
-public record KeepDirectory(Caller caller, FileTarget target) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record KeepDirectory(Caller caller, FileTarget target) implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Inode directory = new PathWalk(state, caller).resolve(target);

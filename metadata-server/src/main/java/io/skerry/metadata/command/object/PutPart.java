@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.object;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.ObjectAttributes;
 import io.skerry.metadata.model.object.MultipartUpload;
@@ -31,12 +27,7 @@ public record PutPart(
     int number,
     ObjectData data,
     ObjectAttributes content)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (number < 1 || number > UploadPart.MAX_NUMBER) {

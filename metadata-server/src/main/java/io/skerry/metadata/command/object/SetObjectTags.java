@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.object;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.object.ObjectMetadata;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
@@ -25,12 +21,7 @@ import java.util.Optional;
 /// @param versionId empty, or that of the current object
 public record SetObjectTags(
     long nowNanos, Caller caller, ObjectTarget target, String versionId, String tags)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ObjectPath path =

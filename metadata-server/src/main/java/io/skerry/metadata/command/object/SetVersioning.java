@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.object;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.ObjectAttributes.Versioning;
@@ -22,12 +18,7 @@ import io.skerry.proto.types.NamespaceRole;
 
 /// Enables or suspends the versioning of a directory tree. Outcome: inode ID.
 public record SetVersioning(long nowNanos, Caller caller, FileTarget bucket, boolean enabled)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);

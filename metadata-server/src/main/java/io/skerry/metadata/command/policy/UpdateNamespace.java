@@ -3,10 +3,6 @@ package io.skerry.metadata.command.policy;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
@@ -39,7 +35,7 @@ public record UpdateNamespace(
     NamespaceSettings changes,
     VoterLiveness liveness,
     Set<String> replicas)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   public UpdateNamespace {
     names = names.stream().distinct().toList();
     replicas = Collections.unmodifiableSet(new TreeSet<>(replicas));
@@ -49,11 +45,6 @@ public record UpdateNamespace(
   public UpdateNamespace(
       Caller caller, List<String> names, NamespaceSettings changes, VoterLiveness liveness) {
     this(caller, names, changes, liveness, Collections.emptySet());
-  }
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.rollback;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.rollback.RevocationEntry;
 import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.rules.permission.Caller;
@@ -18,12 +14,7 @@ import java.util.List;
 ///
 /// @param force whether to give up the key changes that have not been repeated
 public record AcknowledgeRollback(long nowMillis, Caller caller, boolean force)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

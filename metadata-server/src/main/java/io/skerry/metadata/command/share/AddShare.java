@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.share;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.Share;
@@ -37,13 +33,8 @@ public record AddShare(
     NamespaceRole role,
     NamespaceRole granteeRole,
     Ids ids)
-    implements ClientCommand {
+    implements ClientCommand.FileChange {
   public record Ids(long id, long writeId) {}
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.share;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.Sharing;
 import io.skerry.metadata.query.InspectLink;
@@ -22,12 +18,7 @@ import java.util.function.LongPredicate;
 /// @param id see [Sharing.Link#id]
 /// @param valid tells the links that have not ended, which stay when the inode has too many
 public record BindLink(long nowNanos, InspectLink request, long id, LongPredicate valid)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Inode target = request.execute(state).inode();

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.share;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Grant;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.InodeExtras;
@@ -21,12 +17,7 @@ import java.util.List;
 /// Removes a share from its inode. Outcome: 1 if there was one, or else 0.
 public record RemoveShare(
     long nowNanos, Caller caller, Namespace namespace, InodeId inode, Share.Grantee grantee)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.FreeingFileChange {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     var rules = new ShareAuthority(state, caller, namespace);

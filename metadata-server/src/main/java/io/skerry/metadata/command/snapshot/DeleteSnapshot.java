@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.snapshot;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
@@ -14,12 +10,8 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.Name;
 
 /// Deletes an unlocked snapshot. Outcome: its generation.
-public record DeleteSnapshot(Caller caller, int namespace, Name name) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+public record DeleteSnapshot(Caller caller, int namespace, Name name)
+    implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Snapshot snapshot = SnapshotRules.requireMayChange(state, caller, namespace, name);

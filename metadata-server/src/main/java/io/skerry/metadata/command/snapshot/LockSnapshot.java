@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.snapshot;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
@@ -18,13 +14,8 @@ import java.time.Duration;
 /// Locks a snapshot or extends its lock. Outcome: its generation.
 public record LockSnapshot(
     long nowMillis, Caller caller, int namespace, Name name, long untilMillis)
-    implements ClientCommand {
+    implements ClientCommand.Administration {
   static final Duration MAX_DURATION = Duration.ofDays(36_525);
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.snapshot;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
@@ -16,12 +12,7 @@ import io.skerry.proto.types.Name;
 /// Renames a snapshot, which makes a scheduled one manual. A locked snapshot keeps its name, so
 /// that no other can be substituted for it. Outcome: its generation.
 public record RenameSnapshot(Caller caller, int namespace, Name name, Name target)
-    implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+    implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Snapshot snapshot = SnapshotRules.requireMayChange(state, caller, namespace, name);

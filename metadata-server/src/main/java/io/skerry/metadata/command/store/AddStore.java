@@ -3,10 +3,6 @@ package io.skerry.metadata.command.store;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.store.ExternalStore;
 import io.skerry.metadata.rules.cluster.AccountName;
@@ -28,17 +24,12 @@ import java.util.Optional;
 ///
 /// @param store its URL and endpoint must be valid and canonical. Its ID is 0, except to give an
 ///   existing store a new location; the outcome then has no ID.
-public record AddStore(Caller caller, ExternalStore store) implements ClientCommand {
+public record AddStore(Caller caller, ExternalStore store) implements ClientCommand.Administration {
   /// Every chunk has at most one copy per store, and every server monitors all stores.
   private static final int MAX_STORES = 16;
 
   /// The value of the namespace setting `store` that turns tiering off.
   private static final String NONE = "none";
-
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -3,10 +3,6 @@ package io.skerry.metadata.command.store;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -26,12 +22,7 @@ import java.util.stream.Collectors;
 
 /// Marks an external store as removed, unless a namespace, the backup schedule or a backup uses it.
 /// Its packs are in other metadata groups, so the caller must check those.
-public record RemoveStore(Caller caller, String name) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
-  }
-
+public record RemoveStore(Caller caller, String name) implements ClientCommand.Administration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     state.put(check(state).asRemoved());

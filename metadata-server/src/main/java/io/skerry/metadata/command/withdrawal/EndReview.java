@@ -1,10 +1,6 @@
 package io.skerry.metadata.command.withdrawal;
 
 import io.skerry.metadata.command.ClientCommand;
-import io.skerry.metadata.command.CommandProperties;
-import io.skerry.metadata.command.Effect;
-import io.skerry.metadata.command.SpaceUse;
-import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.rollback.LogGap;
 import io.skerry.metadata.model.rollback.Rollback;
 import io.skerry.metadata.rules.permission.Caller;
@@ -16,12 +12,7 @@ import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 
 /// Gives all users their access again, after an administrator has reviewed the accounts.
-public record EndReview(Caller caller) implements ClientCommand {
-  @Override
-  public CommandProperties properties() {
-    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
-  }
-
+public record EndReview(Caller caller) implements ClientCommand.FreeingAdministration {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

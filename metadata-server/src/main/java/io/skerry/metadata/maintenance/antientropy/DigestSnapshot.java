@@ -18,7 +18,7 @@ public record DigestSnapshot(
     StateReader rows, ChunkTracker tracker, long index, ChunkId bound, Memberships memberships) {
 
   /// @param memberships those of `rows`
-  static Optional<DigestSnapshot> of(
+  public static Optional<DigestSnapshot> of(
       StateReader rows, ChunkTracker tracker, long index, int group, Memberships memberships) {
     Optional<ClusterIdentity> cluster = rows.get(ClusterIdentity.singletonKey());
     if (cluster.isEmpty()) {

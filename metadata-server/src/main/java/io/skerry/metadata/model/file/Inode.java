@@ -157,6 +157,7 @@ public record Inode(
   }
 
   /// Returns a copy with another key for future chunks.
+  @Override
   public Inode withFileKey(long changed) {
     return with().fileKey(changed).extras(extras.withKeyExposed(false)).build();
   }
@@ -195,6 +196,7 @@ public record Inode(
   }
 
   /// Returns a copy with a version that does not count as an extension of any earlier one.
+  @Override
   public Inode withVersion(long changed) {
     return with().version(changed).extras(extras.withAppends(Appends.NONE)).build();
   }

@@ -36,7 +36,6 @@ import io.skerry.transport.security.KeyStoreText;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,8 +48,7 @@ final class P5ReadHandleTest {
   private static final long TTL_MILLIS = ReadHandles.TTL_MILLIS;
 
   private final KeyStore master =
-      new KeyStore(
-          Optional.empty(), new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
+      new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
   private final KeyRing keys = new KeyRing(master);
   private final List<Secret> macs = List.of(secret(1), secret(2));
   private final MetadataFixture fixture = new MetadataFixture();

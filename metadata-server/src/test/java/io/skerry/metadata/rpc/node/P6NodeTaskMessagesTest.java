@@ -101,9 +101,7 @@ final class P6NodeTaskMessagesTest {
 
   private NodeTaskMessages taskMessages(
       LocalGroups groups, RootGroupCache rows, AntiEntropyGroups antiEntropy) {
-    KeyStore master =
-        new KeyStore(
-            Optional.empty(), new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
+    KeyStore master = new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
     var leases = SessionLeases.of(groups, Duration.ofSeconds(20), Duration.ZERO);
     GroupCalls calls = new GroupCalls(_ -> Runnable::run, _ -> Runnable::run, leases);
     return new NodeTaskMessages(

@@ -74,7 +74,7 @@ class KeyRotationTest {
   }
 
   private static KeyStore store(KeyStoreText.Entry... entries) {
-    return new KeyStore(Optional.empty(), new KeyStoreText(List.of(entries)));
+    return new KeyStore(new KeyStoreText(List.of(entries)));
   }
 
   @BeforeEach
