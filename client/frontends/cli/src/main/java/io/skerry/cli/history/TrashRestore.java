@@ -85,7 +85,9 @@ public final class TrashRestore extends PathCommand {
       throw CommandException.of(path + ": --id and --to require a pattern with only one match");
     }
     Instant from = from();
+    boolean hasEntries = false;
     for (TrashedFile file : files.trash().list(path.path())) {
+      hasEntries |= file.path().startsWith(path.path() + "/");
       if (!file.removedAt().isBefore(from)
           && (id != 0 ? file.id() == id : file.path().equals(path.path()))) {
         if (to.isEmpty() && !file.parentExists()) {
@@ -100,6 +102,12 @@ public final class TrashRestore extends PathCommand {
                 : files.trash().restore(file, target(files, file)));
         return;
       }
+    }
+    if (hasEntries && id == 0) {
+      throw CommandException.of(
+          path
+              + ": is a directory; to restore the files deleted from it, run: "
+              + ShellCommand.of("skerry trash restore -r %s", path));
     }
     throw notInTrash(path);
   }

@@ -47,6 +47,12 @@ final class MirrorSwitchover extends RoleSubcommand {
                   replica ? "at " + links.getFirst().peer().siteName() : "at the primary",
                   ShellCommand.of("skerry mirror switchover %s --to-peer", selection())));
     }
+    if (replica && !isDryRun()) {
+      terminal()
+          .note(
+              "this site is already the replica; to make it the primary, run the command at "
+                  + links.getFirst().peer().siteName());
+    }
     return isDryRun()
         ? printPreview(preview(admin, links, false))
         : perform(admin, links, Optional.of(root), false);
