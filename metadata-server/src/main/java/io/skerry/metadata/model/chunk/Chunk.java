@@ -244,6 +244,7 @@ public record Chunk(
     return historyBytes > 0 && historyBytes == liveBytes;
   }
 
+  @Override
   public Chunk withLiveBytes(long changed) {
     return withReferences(changed, historyBytes);
   }
@@ -289,6 +290,7 @@ public record Chunk(
 
   /// @param changed ordered by store
   /// @throws IllegalStateException if no location would remain, or the chunk is inline
+  @Override
   public Chunk withCopies(List<StoredCopy> changed) {
     return moved(with().copies(changed).build());
   }

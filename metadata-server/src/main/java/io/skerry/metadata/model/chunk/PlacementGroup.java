@@ -177,6 +177,7 @@ public record PlacementGroup(
   }
 
   /// Returns the next epoch, with the given members.
+  @Override
   public PlacementGroup withMembers(List<Member> next) {
     return with().epoch(epoch + 1).members(next).build();
   }
@@ -200,11 +201,13 @@ public record PlacementGroup(
   }
 
   /// Returns the next epoch, with the same members and another target replica count.
+  @Override
   public PlacementGroup withReplicas(int count) {
     return with().epoch(epoch + 1).replicas(count).build();
   }
 
   /// Returns the next epoch, closed or reopened.
+  @Override
   public PlacementGroup withClosed(boolean isClosed) {
     return with().epoch(epoch + 1).closed(isClosed).build();
   }

@@ -123,6 +123,7 @@ public record Node(
     return with().address(newAddress).up(isUp).space(newSpace).build();
   }
 
+  @Override
   public Node withAdminState(AdminState changed) {
     boolean stillUp = up && changed != AdminState.REMOVED;
     return with().up(stillUp).adminState(changed).build();
