@@ -295,39 +295,9 @@ final class StorageServerTest {
         List.of(
             write(id),
             withCorruptMac(FakeMembershipService.sign(good)),
-            FakeMembershipService.sign(
-                new Capability(
-                    id,
-                    PG,
-                    EPOCH,
-                    good.operation(),
-                    "user/alice",
-                    node,
-                    expired,
-                    ByteString.EMPTY,
-                    Capability.Terms.NONE)),
-            FakeMembershipService.sign(
-                new Capability(
-                    id,
-                    PG,
-                    EPOCH,
-                    good.operation(),
-                    "user/bob",
-                    node,
-                    good.expiresAtMillis(),
-                    ByteString.EMPTY,
-                    Capability.Terms.NONE)),
-            FakeMembershipService.sign(
-                new Capability(
-                    id,
-                    PG,
-                    EPOCH,
-                    good.operation(),
-                    "user/alice",
-                    99,
-                    good.expiresAtMillis(),
-                    ByteString.EMPTY,
-                    Capability.Terms.NONE)),
+            signedRead(id, "user/alice", node, expired),
+            signedRead(id, "user/bob", node, good.expiresAtMillis()),
+            signedRead(id, "user/alice", 99, good.expiresAtMillis()),
             new PresentedCapability(good, 44, FakeMembershipService.sign(good).mac()));
     for (PresentedCapability capability : invalid) {
       assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> alice.read(capability, 0, 0));
@@ -337,6 +307,21 @@ final class StorageServerTest {
       assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> bob.write(write(newChunk()), chunk));
     }
     assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> alice.write(read(newChunk()), chunk));
+  }
+
+  private static PresentedCapability signedRead(
+      ChunkId id, String principal, int node, long expiresAtMillis) {
+    return FakeMembershipService.sign(
+        new Capability(
+            id,
+            PG,
+            EPOCH,
+            ChunkOperation.READ,
+            principal,
+            node,
+            expiresAtMillis,
+            ByteString.EMPTY,
+            Capability.Terms.NONE));
   }
 
   private static PresentedCapability withCorruptMac(PresentedCapability capability) {
