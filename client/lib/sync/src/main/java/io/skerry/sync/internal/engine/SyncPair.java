@@ -296,7 +296,9 @@ public final class SyncPair implements SyncLoop.Target {
     // While changes are unsettled, the base mixes the states of two primaries.
     boolean usable =
         relocation.sequence() == Relocation.COMPLETE
-            || (relocation.sequence() != Relocation.UNKNOWN && state.lostChanges().isEmpty());
+            || (relocation.sequence() != Relocation.UNKNOWN
+                && state.lostChanges().isEmpty()
+                && !RewrittenFiles.isExpected(state));
     if (usable) {
       state.seenFrom(0);
       PassTracker tracker = new PassTracker(pair, listener);

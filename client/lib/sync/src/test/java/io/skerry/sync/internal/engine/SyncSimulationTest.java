@@ -37,6 +37,8 @@ class SyncSimulationTest {
   @ParameterizedTest
   @CsvSource({
     "100469, CONCURRENT, false",
+    "20404156, CONCURRENT, false",
+    "20401104, RESTORE, false",
     "101276, CONCURRENT, false",
     "101448, CONCURRENT, false",
     "101510, CONCURRENT, false",

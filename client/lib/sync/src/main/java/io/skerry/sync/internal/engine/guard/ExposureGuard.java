@@ -147,21 +147,25 @@ public final class ExposureGuard {
     if (move.target() != Side.LOCAL || move.isDone() || !move.from().on(Side.LOCAL).isDirectory()) {
       return false;
     }
-    Selection before = formerSelection().and(Selection.read(pair));
+    Selection current = Selection.read(pair);
     return (!pair.options().ignoreFile().isEmpty() || !pair.options().subtrees().isEmpty())
         && (exposed.stream().anyMatch(path -> TreePath.isWithin(path, from))
-            || exposes(before, before.afterMove(from, to), from, to));
+            || exposes(
+                current, formerSelection().and(current), current.afterMove(from, to), from, to));
   }
 
-  private boolean exposes(Selection before, Selection after, String from, String to)
+  /// A former rule protects only entries that are not synchronized yet, as in [#withhold].
+  private boolean exposes(
+      Selection current, Selection before, Selection after, String from, String to)
       throws IOException {
     for (Map.Entry<String, Entry> child : pair.local().list(from).entrySet()) {
       String source = TreePath.child(from, child.getKey());
       String target = TreePath.child(to, child.getKey());
       Entry entry = child.getValue();
+      Selection rules = state.base(source).local().isPresent() ? current : before;
       if (!after.excludes(target, entry)
-          && (before.excludes(source, entry)
-              || (entry.isDirectory() && exposes(before, after, source, target)))) {
+          && (rules.excludes(source, entry)
+              || (entry.isDirectory() && exposes(current, before, after, source, target)))) {
         return true;
       }
     }

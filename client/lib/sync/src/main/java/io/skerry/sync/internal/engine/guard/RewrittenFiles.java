@@ -29,7 +29,12 @@ public final class RewrittenFiles {
   public RewrittenFiles(PairContext pair, PassTracker tracker) throws IOException {
     this.pair = pair;
     this.tracker = tracker;
-    expected = pair.state().properties(GROUP).containsKey(AFTER_RELOCATION);
+    expected = isExpected(pair.state());
+  }
+
+  /// Returns whether the union that followed the last relocation is unfinished.
+  public static boolean isExpected(SyncState state) throws IOException {
+    return state.properties(GROUP).containsKey(AFTER_RELOCATION);
   }
 
   /// Records that the base was discarded, although both sides had agreed on the times of files.
