@@ -6,6 +6,7 @@ import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
+import io.skerry.storage.store.StoreResources;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
