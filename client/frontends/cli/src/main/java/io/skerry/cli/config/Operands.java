@@ -40,7 +40,7 @@ public final class Operands {
     return paths;
   }
 
-  /// Like [#expand], for a command that takes one path.
+  /// Returns the result of [#glob], passed through [#resolve], for a command that takes one path.
   ///
   /// @throws CommandException if a pattern has several matches
   public static RemotePath single(FileSystem files, RemotePath operand) throws IOException {
