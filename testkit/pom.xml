@@ -227,7 +227,8 @@
       <properties>
         <!-- -DstartCaches=false is faster for a single test class. -->
         <startCaches>true</startCaches>
-        <test.classes.parallel>4</test.classes.parallel>
+        <!-- Three classes keep two cores busy. More starve the servers, whose elections then time out. -->
+        <test.classes.parallel>3</test.classes.parallel>
       </properties>
     </profile>
   </profiles>

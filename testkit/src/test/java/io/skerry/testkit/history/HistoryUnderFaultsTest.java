@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -37,6 +38,7 @@ class HistoryUnderFaultsTest {
   Path directory;
 
   @Test
+  @Tag("long")
   void historyIsLinearizableUnderServerFailures(LocalCluster cluster, TestReporter reporter) {
     NamespaceWorkload workload = check(cluster, reporter, WRITE_HEAVY);
     assertTrue(workload.followerReads() > 0, workload.seedOption() + ": no follower served a read");

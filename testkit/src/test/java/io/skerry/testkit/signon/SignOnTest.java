@@ -110,10 +110,19 @@ class SignOnTest {
     cluster.close();
   }
 
+  /// Signs in again, as the refusal advises, if a stalled server has used up the provider's code.
   private String session(String subject) throws IOException {
-    ConsoleGateway.Authorization start = gateway.beginSignIn(REDIRECT).orElseThrow();
-    return gateway.finishSignIn(
-        REDIRECT, provider.code(start.url(), subject), start.verifier(), "test");
+    for (int attempt = 1; ; attempt++) {
+      ConsoleGateway.Authorization start = gateway.beginSignIn(REDIRECT).orElseThrow();
+      try {
+        return gateway.finishSignIn(
+            REDIRECT, provider.code(start.url(), subject), start.verifier(), "test");
+      } catch (SkerryException e) {
+        if (attempt == 3 || !e.reason().startsWith("The sign-in was interrupted")) {
+          throw e;
+        }
+      }
+    }
   }
 
   private ConsoleGateway.Visitor signIn(String subject) throws IOException {
